@@ -82,7 +82,8 @@ public final class Group<S extends StateMachine<R>, R> {
 
   /// As [#submit(Bytes, Consumer)], for a command that may be executed more than once without harm.
   /// It is given to one leader after another until it is known to have been executed, or the
-  /// request times out. If it is done, no copy of it takes effect later.
+  /// request times out. If it is done, no copy of it takes effect later. Until then, a copy may
+  /// follow commands that were submitted after it.
   ///
   /// @throws IllegalArgumentException if it is longer than [NodeOptions#commandBytesMax], or the
   ///   state machine [cannot read it][StateMachine#objectionTo]

@@ -1105,6 +1105,53 @@ class SnapshotsTest {
     assertThat(outcome).isCompletedWithValue(new Outcome.Unknown<>(Doubt.SKIPPED));
   }
 
+  @Test
+  void a_command_that_is_sent_while_a_snapshot_arrives_gets_its_result() throws IOException {
+    TestNode node = fetching();
+    Source source = new Source(4, 32, "word");
+    CompletableFuture<Outcome<Integer>> early = node.submit("before the first block");
+    SnapshotRequest next = lastRequest(node.receive(TWO, source.block(0)));
+    CompletableFuture<Outcome<Integer>> late = node.submit("after it");
+    Content command = node.sentTo(TWO, PeerMessage.Forward.class).getLast().commands().getLast();
+
+    source.answer(node.receive(TWO, source.block(next.offset())));
+    List<Entry> entries = List.of(TestNode.entry(4, 33, command));
+    node.receive(TWO, new AppendEntries(4, TestNode.id(4, 32), entries, 33));
+
+    assertThat(early).isCompletedWithValue(new Outcome.Unknown<>(Doubt.SKIPPED));
+    assertThat(late).isCompletedWithValue(new Outcome.Done<>(2, 33));
+  }
+
+  @Test
+  void a_command_ends_as_unknown_if_a_later_snapshot_replaces_the_arriving_one()
+      throws IOException {
+    TestNode node = fetching().receive(TWO, new Source(4, 32, "word").block(0));
+    CompletableFuture<Outcome<Integer>> outcome = node.submit("was it executed?");
+
+    node.receive(TWO, new SnapshotUnavailable(GROUP, 32));
+    node.receive(TWO, new InstallSnapshot(4, TWO, 30));
+    new Source(4, 33, "word", "was it executed?").answer(node);
+
+    assertThat(outcome).isCompletedWithValue(new Outcome.Unknown<>(Doubt.SKIPPED));
+  }
+
+  @Test
+  void idempotent_commands_are_repeated_in_their_order_after_a_snapshot() throws IOException {
+    TestNode node = fetching();
+    Source source = new Source(4, 32, "word");
+    node.group().submitIdempotent(Bytes.utf8("early"), _ -> {});
+    node.run();
+    SnapshotRequest next = lastRequest(node.receive(TWO, source.block(0)));
+    node.group().submitIdempotent(Bytes.utf8("late"), _ -> {});
+    node.run();
+
+    source.answer(node.receive(TWO, source.block(next.offset())));
+
+    assertThat(node.sentTo(TWO, PeerMessage.Forward.class).getLast().commands())
+        .extracting(Content.Command::payload)
+        .containsExactly(Bytes.utf8("early"), Bytes.utf8("late"));
+  }
+
   /// The command belongs to the state before.
   @Test
   void a_snapshot_is_installed_after_the_command_that_another_thread_executes() throws IOException {

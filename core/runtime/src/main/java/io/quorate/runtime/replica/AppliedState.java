@@ -312,7 +312,7 @@ final class AppliedState<S extends StateMachine<R>, R> {
     members.inForce(engine.status().configuration().members());
     context.report(new NodeEvent.SnapshotInstalled(group, head.index()));
     knownPeers.membersChanged(group, members.members());
-    requests.snapshotInstalled();
+    requests.snapshotInstalled(head.index());
     mailbox.requestStep(); // entries may have waited
   }
 

@@ -177,6 +177,7 @@ public final class Replica<S extends StateMachine<R>, R> {
             stateMachine,
             shared.queue(),
             snapshots::mustPrecedeNewMembers,
+            snapshots::highestSeenIndex,
             copyGuard);
     this.consistency =
         new ReplicaConsistencyCheck(context, peers, base, stateMachine.fingerprintVersion());

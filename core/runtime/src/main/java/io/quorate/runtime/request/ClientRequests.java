@@ -8,6 +8,7 @@ import io.quorate.runtime.log.NodeLog;
 import io.quorate.runtime.peer.Peers;
 import io.quorate.runtime.port.NodeContext;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /// All requests that clients have given to one replica: [Commands], [Queries], and [LeaderRequests]
 /// about the group itself. Here is what concerns all of them: their timeouts, and changes of the
@@ -30,6 +31,7 @@ public final class ClientRequests<S extends StateMachine<R>, R> {
   private long sweepAt;
 
   /// @param mustSnapshotFirst whether members can be added only after the next snapshot
+  /// @param seenSnapshotIndex the highest index of a snapshot that has begun to arrive
   public ClientRequests(
       NodeContext context,
       NodeLog log,
@@ -38,12 +40,14 @@ public final class ClientRequests<S extends StateMachine<R>, R> {
       S stateMachine,
       RequestQueue queue,
       BooleanSupplier mustSnapshotFirst,
+      LongSupplier seenSnapshotIndex,
       CopyGuard copyGuard) {
     this.context = context;
     this.mailbox = state.mailbox();
     RequestQueue.GroupPart groupPart = queue.newGroupPart();
     this.commands =
-        new Commands<>(context, log, peers, state, stateMachine, queue, pending, groupPart);
+        new Commands<>(
+            context, log, peers, state, stateMachine, queue, pending, groupPart, seenSnapshotIndex);
     this.reads = new ReadQueue<>(context.origin());
     this.queries = new Queries<>(context, state, stateMachine, queue, reads, groupPart);
     this.leaderRequests =
@@ -115,8 +119,8 @@ public final class ClientRequests<S extends StateMachine<R>, R> {
   }
 
   /// The state is now that of another member's snapshot. It may contain what is in flight, or not.
-  public void snapshotInstalled() {
-    commands.snapshotInstalled();
+  public void snapshotInstalled(long index) {
+    commands.snapshotInstalled(index);
     leaderRequests.snapshotInstalled();
   }
 

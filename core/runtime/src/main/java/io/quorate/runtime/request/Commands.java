@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /// The commands of one replica: those of this node's clients, and those that other nodes forward to
@@ -77,6 +78,7 @@ public final class Commands<R> {
   private final RequestQueue.GroupPart groupPart;
   private final KnownLeader leader;
   private final StateMachine<R> stateMachine;
+  private final LongSupplier seenSnapshotIndex;
   private final ArrayDeque<PendingCommand<R>> waitingCommands = new ArrayDeque<>();
 
   /// Idempotent commands by the numbers of their earlier attempts, which may still be applied.
@@ -105,6 +107,7 @@ public final class Commands<R> {
   private record Forwarder(NodeId node, long lastSequence) {}
 
   /// @param groupPart counts the requests of the replica
+  /// @param seenSnapshotIndex the highest index of a snapshot that has begun to arrive
   Commands(
       NodeContext context,
       NodeLog log,
@@ -113,7 +116,8 @@ public final class Commands<R> {
       StateMachine<R> stateMachine,
       RequestQueue queue,
       PendingRequests pending,
-      RequestQueue.GroupPart groupPart) {
+      RequestQueue.GroupPart groupPart,
+      LongSupplier seenSnapshotIndex) {
     this.context = context;
     this.writes = log.writes();
     this.disk = log.disk();
@@ -129,6 +133,7 @@ public final class Commands<R> {
     this.queue = queue;
     this.pending = pending;
     this.groupPart = groupPart;
+    this.seenSnapshotIndex = seenSnapshotIndex;
     this.ledEpoch = engine.status().epoch() + 1;
   }
 
@@ -198,9 +203,10 @@ public final class Commands<R> {
 
   private void send(long now, Collection<PendingCommand<R>> sent) {
     List<Content.Command> commands = new ArrayList<>(sent.size());
+    long committedIndex = seenSnapshotIndex.getAsLong();
     for (PendingCommand<R> command : sent) {
       long number = pending.add(command);
-      command.proposed(number, leader.epoch(), now);
+      command.proposed(number, leader.epoch(), committedIndex, now);
       boolean mayOvertake =
           !leader.isSelf() && order.mayOvertake(command.client(), command.payload(), number);
       commands.add(new Content.Command(context.commandId(number, mayOvertake), command.payload()));
@@ -414,10 +420,11 @@ public final class Commands<R> {
   }
 
   /// The state is now that of another member's snapshot, which may contain the commands in flight
-  /// or not.
-  public void snapshotInstalled() {
+  /// or not. Those that were sent after it had begun to arrive are not in it, and stay in flight.
+  /// Idempotent commands are all proposed again, so that their last copies keep their order.
+  public void snapshotInstalled(long index) {
     proposeAgainIf(_ -> true);
-    endInFlightIf(_ -> true, Doubt.SKIPPED);
+    endInFlightIf(command -> command.mayBeInSnapshot(index), Doubt.SKIPPED);
   }
 
   /// Another epoch has begun, or its leader has become known.

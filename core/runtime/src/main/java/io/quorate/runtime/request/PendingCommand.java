@@ -18,6 +18,7 @@ final class PendingCommand<R> extends PendingRequest<R> {
   private final Consumer<Attempts<R>> reply;
   private long number;
   private long proposedAt;
+  private long proposedAfterIndex;
   private int attempts;
   private boolean inDoubt;
   private boolean ended;
@@ -61,8 +62,10 @@ final class PendingCommand<R> extends PendingRequest<R> {
   }
 
   /// @param newNumber that of this attempt among the pending requests
-  void proposed(long newNumber, long leadersEpoch, long now) {
+  /// @param committedIndex up to which the log was committed before this attempt, at least
+  void proposed(long newNumber, long leadersEpoch, long committedIndex, long now) {
     number = newNumber;
+    proposedAfterIndex = committedIndex;
     givenIn(leadersEpoch);
     proposedAt = now;
     attempts++;
@@ -71,6 +74,11 @@ final class PendingCommand<R> extends PendingRequest<R> {
   /// The leader has refused the last attempt. It is not late, however often that happens.
   void notTaken() {
     attempts--;
+  }
+
+  /// Whether the snapshot at this index may contain the last attempt.
+  boolean mayBeInSnapshot(long index) {
+    return index > proposedAfterIndex;
   }
 
   /// The number of the last attempt.

@@ -89,6 +89,8 @@ public final class SnapshotFetcher {
   /// cost its source a part of the snapshot.
   private long retryAt;
 
+  private long highestSeenIndex;
+
   public SnapshotFetcher(TransferPorts ports) {
     this.ports = ports;
   }
@@ -119,6 +121,11 @@ public final class SnapshotFetcher {
   /// The index of the snapshot that is arriving; 0 before its first block, and without a fetch.
   public long arrivingIndex() {
     return current == null ? 0 : current.index;
+  }
+
+  /// The highest index of a snapshot that has begun to arrive, in any fetch; 0 before the first.
+  public long highestSeenIndex() {
+    return highestSeenIndex;
   }
 
   /// How much of the arriving snapshot is stored; 0 without a fetch.
@@ -282,6 +289,7 @@ public final class SnapshotFetcher {
 
     private void store(SnapshotBlock block, Requested request) {
       index = block.index();
+      highestSeenIndex = Math.max(highestSeenIndex, index);
       stage = new Storing();
       ports
           .background()

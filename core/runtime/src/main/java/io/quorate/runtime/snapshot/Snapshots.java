@@ -356,6 +356,11 @@ public final class Snapshots {
     return !disk.isLogFull() && (sender.isSending() || engine.hasCatchingUpFollower());
   }
 
+  /// See [SnapshotFetcher#highestSeenIndex].
+  public long highestSeenIndex() {
+    return fetcher.highestSeenIndex();
+  }
+
   public long fetchedBytes() {
     return fetcher.fetchedBytes();
   }
