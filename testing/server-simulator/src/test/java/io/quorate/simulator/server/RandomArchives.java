@@ -333,6 +333,7 @@ final class RandomArchives {
             }));
     world.advance(CALM);
     checks.restoreLatest("single");
+    checks.restoreEachSpan(); // the other bases of the last whole point may have expired only now
     checks.verify();
     checks.verifyWithoutBase("single");
   }
