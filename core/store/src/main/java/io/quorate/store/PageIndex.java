@@ -12,34 +12,39 @@ import java.util.Arrays;
 /// Readers use an index while pages are appended. They only look at those that existed when they
 /// got their view.
 final class PageIndex {
-  /// The difference of revisions that fits into an index.
+  /// The largest difference of revisions that releases before 0.7 can read from an index.
   static final long REVISIONS_MAX = Integer.MAX_VALUE;
 
   final long firstRevision;
 
-  // The revision of the first change, minus `firstRevision`, and its sub.
-  private final long[] firsts;
+  // The first change of each page.
+  private final long[] revisions;
+  private final int[] subs;
 
   // Offset and length in the file; 0 if the page is not there yet. The length of a lost page is 0.
   private final long[] places;
 
   PageIndex(long firstRevision, int capacity) {
-    this(firstRevision, new long[capacity], new long[capacity]);
+    this(firstRevision, new long[capacity], new int[capacity], new long[capacity]);
   }
 
-  private PageIndex(long firstRevision, long[] firsts, long[] places) {
+  private PageIndex(long firstRevision, long[] revisions, int[] subs, long[] places) {
     this.firstRevision = firstRevision;
-    this.firsts = firsts;
+    this.revisions = revisions;
+    this.subs = subs;
     this.places = places;
   }
 
   int capacity() {
-    return firsts.length;
+    return revisions.length;
   }
 
   PageIndex withCapacity(int capacity) {
     return new PageIndex(
-        firstRevision, Arrays.copyOf(firsts, capacity), Arrays.copyOf(places, capacity));
+        firstRevision,
+        Arrays.copyOf(revisions, capacity),
+        Arrays.copyOf(subs, capacity),
+        Arrays.copyOf(places, capacity));
   }
 
   /// The pages from position `from` to `to`.
@@ -54,19 +59,16 @@ final class PageIndex {
   }
 
   void set(int at, long revision, int sub) {
-    firsts[at] = key(revision, sub);
-  }
-
-  private long key(long revision, int sub) {
-    return (revision - firstRevision) << Integer.SIZE | sub;
+    revisions[at] = revision;
+    subs[at] = sub;
   }
 
   long revision(int at) {
-    return firstRevision + (firsts[at] >>> Integer.SIZE);
+    return revisions[at];
   }
 
   int sub(int at) {
-    return (int) firsts[at];
+    return subs[at];
   }
 
   void place(int at, Place place) {
@@ -90,15 +92,12 @@ final class PageIndex {
   /// Returns the page that has this change if the segment has it: the last of the first `count`
   /// pages that do not begin after it, or the first one.
   int find(long revision, int sub, int count) {
-    if (revision - firstRevision > REVISIONS_MAX) {
-      return count - 1;
-    }
-    long key = key(revision, sub);
     int low = 0;
     int high = count;
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (firsts[middle] <= key) {
+      long ahead = revision - revisions[middle];
+      if (ahead > 0 || (ahead == 0 && subs[middle] <= sub)) {
         low = middle + 1;
       } else {
         high = middle;
