@@ -2,6 +2,6 @@ apiVersion: v2
 name: quorate
 description: An etcd-compatible key-value store for many tenants
 type: application
-version: 0.6.0-SNAPSHOT
-appVersion: 0.6.0-SNAPSHOT
+version: 0.7.0-SNAPSHOT
+appVersion: 0.7.0-SNAPSHOT
 keywords: [etcd, zookeeper, multi-tenancy]

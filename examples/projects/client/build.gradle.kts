@@ -7,7 +7,7 @@ repositories {
 }
 
 dependencies {
-  implementation(platform("io.quorate:quorate-bom:0.6.0-SNAPSHOT"))
+  implementation(platform("io.quorate:quorate-bom:0.7.0-SNAPSHOT"))
   implementation("io.quorate:quorate-client")
   testImplementation("io.quorate:quorate-testkit")
   testImplementation("org.junit.jupiter:junit-jupiter:6.1.3")

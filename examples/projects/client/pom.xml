@@ -20,7 +20,7 @@
       <dependency>
         <groupId>io.quorate</groupId>
         <artifactId>quorate-bom</artifactId>
-        <version>0.6.0-SNAPSHOT</version>
+        <version>0.7.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -6,7 +6,7 @@
   <!-- No parent: its dependencies shall have the versions that they were made with. -->
   <groupId>io.quorate</groupId>
   <artifactId>quorate-bench-ratis</artifactId>
-  <version>0.6.0-SNAPSHOT</version>
+  <version>0.7.0-SNAPSHOT</version>
   <name>Quorate :: bench :: ratis</name>
   <description>Three nodes of Apache Ratis in one JVM</description>
   <properties>

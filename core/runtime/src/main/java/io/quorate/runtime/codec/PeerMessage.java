@@ -133,12 +133,13 @@ public sealed interface PeerMessage {
   /// | 13 | no message: snapshots may name the root of the keys in state files |
   /// | 14 | [VersionReport], [NotMember] |
   /// | 15 | [AncestryReport], [InventoryResponse], [CopyCheckRequest], [CopyCheckResponse], [ChangeHeld], [ForcedRemoval] |
+  /// | 16 | no message: the node runs release 0.7 |
   ///
   /// [io.quorate.runtime.version.Format#PEER_MESSAGES] assigns these versions to releases.
   ///
   /// @param wantsAnswer whether the receiver should reply with its own version
   record Version(int version, boolean wantsAnswer) implements PeerMessage {
-    public static final int CURRENT = 15;
+    public static final int CURRENT = 16;
 
     /// The first version with [RejoinRequest] and [Addresses].
     public static final int REJOIN = 2;

@@ -21,7 +21,7 @@ public record ClusterVersion(int major, int minor) implements Comparable<Cluster
   public static final ClusterVersion INITIAL = new ClusterVersion(0, 4);
 
   /// The release of this build.
-  public static final ClusterVersion LATEST = new ClusterVersion(0, 6);
+  public static final ClusterVersion LATEST = new ClusterVersion(0, 7);
 
   private static final Pattern FORM = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})");
 
