@@ -6,10 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.quorate.archive.format.Archive;
-import io.quorate.archive.store.Cipher;
 import io.quorate.archive.store.ObjectStore;
 import io.quorate.archive.store.ScratchFile;
+import io.quorate.archive.store.StoreProbe;
 import io.quorate.archive.store.StoreRefusedException;
 import io.quorate.bytes.Bytes;
 import io.quorate.testsupport.Minio;
@@ -193,7 +192,7 @@ class S3StoreTest {
           exchange.sendResponseHeaders(200, -1);
         },
         store ->
-            assertThatThrownBy(() -> new Archive(store, Cipher.NONE).create(1))
+            assertThatThrownBy(() -> StoreProbe.check(store, 1))
                 .hasMessageContaining("If-None-Match"));
   }
 }
