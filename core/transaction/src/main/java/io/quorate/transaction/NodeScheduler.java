@@ -4,7 +4,7 @@ import io.quorate.runtime.LiveNode;
 import java.security.SecureRandom;
 import java.time.Duration;
 
-/// The thread of a node in production, and the clocks of this machine.
+/// The thread and the clock of a node in production.
 public record NodeScheduler(LiveNode node) implements Scheduler {
   private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -20,7 +20,7 @@ public record NodeScheduler(LiveNode node) implements Scheduler {
 
   @Override
   public long nanoTime() {
-    return System.nanoTime();
+    return node.now();
   }
 
   @Override

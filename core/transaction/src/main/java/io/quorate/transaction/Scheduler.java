@@ -18,7 +18,7 @@ public interface Scheduler extends Retry.Timer {
     Thread.ofVirtual().name("transaction").start(task);
   }
 
-  /// Monotonic time in nanoseconds.
+  /// The node's monotonic time in nanoseconds, as in the status of its replicas.
   long nanoTime();
 
   /// Milliseconds since 1970, to be shown to operators. Decides nothing.

@@ -45,6 +45,10 @@ final class LiveCluster implements AutoCloseable {
     return members.values().stream().map(Member::transactions).toList();
   }
 
+  LiveNode firstNode() {
+    return members.values().iterator().next().node;
+  }
+
   /// Stops the last one.
   void stopOne() {
     NodeId last = new NodeId(members.size());

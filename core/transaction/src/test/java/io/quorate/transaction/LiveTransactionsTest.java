@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.UnavailableValueException;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.LiveNode;
 import io.quorate.testsupport.SlowTest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -63,6 +64,14 @@ class LiveTransactionsTest {
   private static void add(
       Transactions.Attempt attempt, String keyspace, Bytes key, int difference) {
     attempt.put(keyspace, key, number(number(attempt.get(keyspace, key)) + difference));
+  }
+
+  /// Servers subtract the times in the status of a replica from it.
+  @Test
+  void a_scheduler_has_the_time_of_its_node() {
+    LiveNode node = cluster.firstNode();
+    long before = node.now();
+    assertThat(new NodeScheduler(node).nanoTime()).isBetween(before, node.now());
   }
 
   @Test
