@@ -12,7 +12,8 @@ import java.util.Arrays;
 /// array until it is full or [trimmed][#trim].
 ///
 /// ```
-/// version = revision (32 bits) | deletion (1) | sub (7) | length (14) | index of the previous (10)
+/// version = revision - base (32 bits) | deletion (1) | sub (7) | length (14)
+///           | index of the previous (10)
 /// ```
 
 final class PackedVersions {
@@ -35,6 +36,9 @@ final class PackedVersions {
 
   private int size;
 
+  /// Chosen for the first version, so that about as many earlier revisions fit as later ones.
+  private long base;
+
   /// Up to where this object may append. A copy takes over the free places.
   private int limit;
 
@@ -53,6 +57,7 @@ final class PackedVersions {
 
   PackedVersions copy() {
     PackedVersions copy = new PackedVersions(versions, size, heads.clone());
+    copy.base = base;
     copy.limit = limit;
     limit = size;
     return copy;
@@ -72,7 +77,11 @@ final class PackedVersions {
 
   /// @param position 0 for the oldest version of the key
   long revision(int key, int position) {
-    return version(key, position) >>> Integer.SIZE;
+    return revision(version(key, position));
+  }
+
+  private long revision(long version) {
+    return base + (version >>> Integer.SIZE);
   }
 
   long place(int key, int position) {
@@ -87,8 +96,8 @@ final class PackedVersions {
     int at = newest(key);
     for (int i = count(key); i > first; i--) {
       long version = versions[at];
-      KeyPages.encode(out, later - (version >>> Integer.SIZE), place(version));
-      later = version >>> Integer.SIZE;
+      KeyPages.encode(out, later - revision(version), place(version));
+      later = revision(version);
       at = (int) version & LINK_MASK;
     }
   }
@@ -111,7 +120,7 @@ final class PackedVersions {
   /// Returns the position of the newest version up to `revision`, or -1 if there is none.
   int newestUpTo(int key, long revision) {
     int position = count(key) - 1;
-    for (int at = newest(key); position >= 0 && versions[at] >>> Integer.SIZE > revision; ) {
+    for (int at = newest(key); position >= 0 && revision(versions[at]) > revision; ) {
       at = (int) versions[at] & LINK_MASK;
       position--;
     }
@@ -120,8 +129,11 @@ final class PackedVersions {
 
   /// Adds the newest version of a key, unless its list is full or a number has too many bits.
   boolean tryAdd(int key, long revision, long place) {
+    if (size == 0) {
+      base = Math.max(0, revision - Integer.MAX_VALUE);
+    }
     if (count(key) == LIST_LENGTH_MAX
-        || revision >>> Integer.SIZE != 0
+        || (revision - base) >>> Integer.SIZE != 0
         || Leaf.sub(place) >>> SUB_BITS != 0
         || Leaf.length(place) >>> LENGTH_BITS != 0) {
       return false;
@@ -130,7 +142,7 @@ final class PackedVersions {
       repack();
     }
     versions[size] =
-        revision << Integer.SIZE
+        (revision - base) << Integer.SIZE
             | (Leaf.isDeletion(place) ? DELETION : 0)
             | (long) Leaf.sub(place) << SUB_SHIFT
             | (long) Leaf.length(place) << LINK_BITS

@@ -20,7 +20,7 @@ class OlderVersionsTest {
   private OlderVersions versions = new OlderVersions();
 
   @ParameterizedTest
-  @ValueSource(longs = {1, (1L << 31) - 10_000, (1L << 32) - 10_000})
+  @ValueSource(longs = {1, (1L << 31) - 10_000, (1L << 32) - 10_000, 1L << 53})
   void each_copy_keeps_its_versions_while_newer_copies_change(long firstRevision) {
     IntStream.range(0, Node.CAPACITY).forEach(_ -> model.add(new ArrayList<>()));
     List<View> views = new ArrayList<>();
@@ -33,6 +33,26 @@ class OlderVersionsTest {
       }
     }
     views.forEach(OlderVersionsTest::check);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {2, 1L << 32, 7_000_000_000L, 1L << 53})
+  void versions_take_as_little_memory_at_high_revisions(long revision) {
+    versions.add(0, revision, 1);
+    versions.add(0, revision + 1_000_000_000, 1);
+    versions.add(1, revision - 1, 1);
+    assertThat(versions.memory()).isEqualTo(3L * PackedVersions.VERSION_MEMORY);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {(1L << 31) - 1, 1L << 31, (1L << 31) + 1, 1L << 32})
+  void the_versions_of_a_leaf_may_be_far_apart(long distance) {
+    long middle = 7_000_000_000L;
+    versions.add(0, middle, 1);
+    versions.add(0, middle + distance, 1);
+    versions.add(1, middle - distance, 1);
+    assertThat(List.of(versions.revision(1, 0), versions.revision(0, 0), versions.revision(0, 1)))
+        .containsExactly(middle - distance, middle, middle + distance);
   }
 
   private void change(int key, long revision) {
