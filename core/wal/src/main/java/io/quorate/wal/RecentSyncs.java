@@ -35,10 +35,11 @@ public final class RecentSyncs {
     for (int age = 0; age < SIZE; age++) {
       int index = Math.floorMod(newest - age, SIZE);
       long end = ends.get(index);
-      if (end <= from) {
+      long endAfter = (end == UNFINISHED ? to : end) - from;
+      if (endAfter <= 0) {
         break;
       }
-      long overlap = Math.min(end, to) - Math.max(beginnings.get(index), from);
+      long overlap = Math.min(endAfter, to - from) - Math.max(beginnings.get(index) - from, 0);
       second = Math.max(second, Math.min(longest, overlap));
       longest = Math.max(longest, overlap);
     }

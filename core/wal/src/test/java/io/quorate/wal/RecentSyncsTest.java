@@ -3,6 +3,8 @@ package io.quorate.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RecentSyncsTest {
   private final RecentSyncs syncs = new RecentSyncs();
@@ -23,5 +25,14 @@ class RecentSyncsTest {
     syncs.begin(300);
     assertThat(syncs.nanosBetween(150, 320)).isEqualTo(70);
     assertThat(syncs.nanosBetween(210, 290)).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {-1000, Long.MAX_VALUE - 180})
+  void the_clock_may_be_negative_or_wrap(long origin) {
+    syncs.begin(origin + 100);
+    syncs.end(origin + 200);
+    syncs.begin(origin + 300);
+    assertThat(syncs.nanosBetween(origin + 150, origin + 320)).isEqualTo(70);
   }
 }

@@ -202,7 +202,7 @@ public final class LeaseLoad implements AutoCloseable {
       TimeUnit.NANOSECONDS.sleep(STEP_NANOS);
     }
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(5);
-    while (renewals.get() < next && System.nanoTime() < end) {
+    while (renewals.get() < next && System.nanoTime() - end < 0) {
       TimeUnit.NANOSECONDS.sleep(STEP_NANOS);
     }
     return next;

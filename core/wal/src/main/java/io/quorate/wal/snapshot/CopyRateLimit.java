@@ -78,7 +78,8 @@ public final class CopyRateLimit {
 
   CopyRateLimit(long diskBytesPerSecond, LongSupplier clock, LongConsumer sleep) {
     this.diskBytesPerSecond = diskBytesPerSecond;
-    this.clock = clock;
+    long origin = clock.getAsLong();
+    this.clock = () -> clock.getAsLong() - origin; // never wraps, so its times can be compared
     this.sleep = sleep;
   }
 

@@ -49,6 +49,18 @@ class CopyRateLimitTest {
   }
 
   @Test
+  void a_copy_keeps_the_rate_of_the_disk_while_the_clock_wraps() {
+    long origin = Long.MAX_VALUE - 500 * MILLISECOND;
+    Copy copy =
+        new CopyRateLimit(8 * MIB, () -> origin + now, nanos -> now += nanos)
+            .begin(Kind.FETCH, 16 * MIB);
+    for (int i = 0; i < 8 * SECONDS; i++) {
+      copy.await(MIB);
+    }
+    assertThat(now / MILLISECOND).isBetween(9900L, 10_000L);
+  }
+
+  @Test
   void a_copy_alone_has_its_own_rate() {
     for (long rate : List.of(8L, 128L)) {
       Copier fetch = new Copier(Kind.FETCH, rate, MIB);
