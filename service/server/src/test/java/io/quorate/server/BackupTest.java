@@ -19,6 +19,7 @@ import io.quorate.backup.EtcdBackup;
 import io.quorate.server.backup.Restore;
 import io.quorate.server.cluster.RestoredFrom;
 import io.quorate.server.flags.ServerOptions;
+import io.quorate.server.keyspace.ClientTerm;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -159,6 +160,27 @@ class BackupTest {
       assertThat(server.keyspaces().find("default").orElseThrow().status().engine().epoch())
           .as("the term while a member is missing")
           .isGreaterThan(termOfSource);
+    }
+  }
+
+  @Test
+  void a_restored_cluster_has_a_higher_term_than_a_source_with_a_term_beyond_32_bits()
+      throws IOException {
+    try (TestServer server = TestServer.alone(data, TestServer.TIGHT)) {
+      server.put("a", 1);
+      save(server);
+    }
+    Path source = folder.resolve("source");
+    restore(source, 1L << 53);
+    try (TestServer server = TestServer.alone(source, TestServer.TIGHT)) {
+      server.put("a", 1);
+      save(server);
+    }
+    Path restored = folder.resolve("restored");
+    restore(restored, 0);
+    try (TestServer server = TestServer.alone(restored, TestServer.TIGHT)) {
+      assertThat(server.keyspaces().find("default").orElseThrow().status().engine().epoch())
+          .isGreaterThan(ClientTerm.of(1, 1L << 53));
     }
   }
 

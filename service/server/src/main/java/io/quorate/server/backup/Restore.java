@@ -429,7 +429,7 @@ public final class Restore {
   /// term. Until all members have started, the term is the epoch.
   private static long firstEpoch(Backup backup) throws IOException {
     long term = ClientTerm.of(backup.term(), backup.revision());
-    return Math.clamp(term, 0, Integer.MAX_VALUE / 2) + ELECTIONS_AFTER_BACKUP_MAX;
+    return Math.clamp(term, 0, Long.MAX_VALUE / 2) + ELECTIONS_AFTER_BACKUP_MAX;
   }
 
   /// @throws IOException if a restore would refuse this data directory
