@@ -9,6 +9,8 @@ import io.quorate.api.etcd.HashKVResponse;
 import io.quorate.api.etcd.MaintenanceGrpc;
 import io.quorate.api.etcd.StatusRequest;
 import io.quorate.api.etcd.StatusResponse;
+import io.quorate.api.replica.DescribeRequest;
+import io.quorate.api.replica.ReplicaGrpc;
 import io.quorate.bytes.Bytes;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Concurrently;
@@ -16,11 +18,15 @@ import io.quorate.cli.OutputForm;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.client.ReadLevel;
+import io.quorate.runtime.version.ClusterVersion;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -69,8 +75,13 @@ public final class EndpointCommand extends CommandGroup {
     ///
     /// @param name of the response in JSON
     /// @param all the columns after the endpoint
+    /// @param warning what a reader has to know about a response
     final <Q, R extends Message> int askEach(
-        MethodDescriptor<Q, R> method, Q request, String name, List<Column<R>> all) {
+        MethodDescriptor<Q, R> method,
+        Q request,
+        String name,
+        List<Column<R>> all,
+        BiFunction<EtcdClient, R, Optional<String>> warning) {
       List<Column<R>> columns =
           all.stream().filter(column -> !column.onlyEtcdctl() || program().isOfEtcd()).toList();
       List<String> heading =
@@ -82,6 +93,9 @@ public final class EndpointCommand extends CommandGroup {
         String address = each.name();
         try (EtcdClient client = connect(List.of(each.endpoint()))) {
           R response = client.call(method, request);
+          warning
+              .apply(client, response)
+              .ifPresent(text -> err().printf("warning: %s %s%n", address, text));
           Map<String, Object> fields = new LinkedHashMap<>();
           fields.put("Endpoint", address);
           fields.put(name, Messages.json(response));
@@ -209,7 +223,11 @@ public final class EndpointCommand extends CommandGroup {
     @Override
     public Integer call() {
       return askEach(
-          MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), "Status", COLUMNS);
+          MaintenanceGrpc.getStatusMethod(),
+          StatusRequest.getDefaultInstance(),
+          "Status",
+          COLUMNS,
+          (_, _) -> Optional.empty());
     }
 
     private static long unusedPercent(StatusResponse status) {
@@ -219,6 +237,11 @@ public final class EndpointCommand extends CommandGroup {
 
   @Command(name = "hashkv", header = "Shows a hash of the keys at each endpoint.")
   static final class HashKv extends EachEndpoint {
+    private static final long ALWAYS_HASHED_REVISION_MAX = 1L << 31;
+    private static final ClusterVersion HASHES_ALL_KEYS = new ClusterVersion(0, 7);
+    private static final String PARTIAL_HASH =
+        "runs a release before 0.7, whose hash may leave out keys at revisions above 2^31. A different hash does not mean corruption: upgrade all members, and compare again";
+
     private static final List<Column<HashKVResponse>> COLUMNS =
         List.of(
             Column.of("Hash", response -> Integer.toUnsignedString(response.getHash())),
@@ -237,7 +260,31 @@ public final class EndpointCommand extends CommandGroup {
           MaintenanceGrpc.getHashKVMethod(),
           HashKVRequest.newBuilder().setRevision(revision).build(),
           "HashKV",
-          COLUMNS);
+          COLUMNS,
+          (client, hash) -> warning(hash.getHeader().getRevision(), () -> release(client)));
+    }
+
+    /// @param release asks the member; the text is empty before release 0.5
+    static Optional<String> warning(long revision, Supplier<Optional<String>> release) {
+      if (revision <= ALWAYS_HASHED_REVISION_MAX) {
+        return Optional.empty();
+      }
+      return release
+          .get()
+          .filter(text -> text.isEmpty() || ClusterVersion.parse(text).isBefore(HASHES_ALL_KEYS))
+          .map(_ -> PARTIAL_HASH);
+    }
+
+    /// Empty for etcd, and if the member does not answer.
+    private static Optional<String> release(EtcdClient client) {
+      try {
+        return Optional.of(
+            client
+                .call(ReplicaGrpc.getDescribeMethod(), DescribeRequest.getDefaultInstance())
+                .getRelease());
+      } catch (EtcdException _) {
+        return Optional.empty();
+      }
     }
   }
 }
