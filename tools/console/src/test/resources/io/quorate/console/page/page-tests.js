@@ -96,6 +96,7 @@ const tests = {
   "a run without a title is named by its text": () => {
     const name = (kind, text) => runName({ source: { kind, text } });
     equal(name("script", "# A long\n# sentence. Another one.\nnodes 1 2"), "A long sentence");
+    equal(name("world", '{"scenario":{"seed":9007199254740993,"nodes":3}}').includes("9007199254740993"), true);
     equal(name("commit", "2pc vote=yes crash=c1@7"), "2pc vote=yes crash=c1@7");
   },
   "two runs differ from their first different step": () => {

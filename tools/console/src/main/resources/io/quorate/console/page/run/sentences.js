@@ -9,7 +9,8 @@ export function runName({ title, source: { kind, text } }) {
     return pick(title);
   }
   if (kind === "world") {
-    const { seed, nodes } = JSON.parse(text).scenario;
+    // A seed has 64 bits, which a number would round.
+    const { seed, nodes } = JSON.parse(text.replace(/("seed"\s*:\s*)(-?\d+)(?=\s*[,}])/, '$1"$2"')).scenario;
     return t("run.world", { seed, nodes });
   }
   return text.replace(/^#\s*/, "").split(/\.\s|\n(?!#)/, 1)[0].replaceAll("\n# ", " ");
