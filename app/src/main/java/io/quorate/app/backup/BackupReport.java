@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// @param versions of keys, deletions included
 /// @param mayBeBehind whether a member without a leader has written it
 /// @param keyspaces besides that of etcd's clients, which the other figures describe
+/// @param matchesSource whether each keyspace has the digest of its source, and was compared with
+///   it
+/// @param warnings about the keyspaces that may lack keys
 public record BackupReport(
     String file,
     @Nullable OriginReport origin,
@@ -29,7 +32,9 @@ public record BackupReport(
     int leases,
     int users,
     boolean mayBeBehind,
-    List<Further> keyspaces) {
+    List<Further> keyspaces,
+    boolean matchesSource,
+    List<String> warnings) {
   public record Further(String name, long revision, long keys, long versions, int leases) {}
 
   static BackupReport of(Path file, EtcdBackup backup) throws IOException {
@@ -53,7 +58,9 @@ public record BackupReport(
         backup.leases().size(),
         backup.users().users().size(),
         backup.mayBeBehind(),
-        keyspaces);
+        keyspaces,
+        backup.keyspaces().stream().allMatch(EtcdBackup::hasDigest),
+        backup.doubts());
   }
 
   private static long versions(EtcdBackup backup) throws IOException {
@@ -102,10 +109,15 @@ public record BackupReport(
             ? "The origin of the file is unknown: etcd and releases before 0.6 do not record it."
             : "The file holds %s%s."
                 .formatted(origin.text(), keyspaces.isEmpty() ? "" : ", and the further ones"));
-    printIfBehind(out);
+    out.println(
+        matchesSource
+            ? "Its keys match the count and digest of their source."
+            : "Its keys were not compared with their source, because the file lacks a digest.");
+    printWarnings(out);
   }
 
-  void printIfBehind(PrintWriter out) {
+  void printWarnings(PrintWriter out) {
+    warnings.forEach(warning -> out.println("warning: " + warning));
     if (mayBeBehind) {
       out.printf(
           "The backup may be behind: it has revision %d of a member that had no leader. The cluster"

@@ -39,7 +39,7 @@ abstract class BackupWriting extends ClusterCommand {
   final void print(BackupReport report, PrintWriter out) {
     if (program().isOfEtcd()) {
       out.println("Snapshot saved at " + report.file());
-      report.printIfBehind(err());
+      report.printWarnings(err());
     } else {
       report.print(out);
     }

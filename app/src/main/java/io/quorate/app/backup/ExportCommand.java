@@ -62,6 +62,7 @@ public final class ExportCommand extends Subcommand {
     var _ = output.form(); // a mistake there must be found before the directory is created
     try (EtcdBackup backup = EtcdBackup.open(file)) {
       EtcdBackup tree = treeIn(backup);
+      tree.doubt().ifPresent(doubt -> err().println("warning: " + doubt));
       Exported exported = ZooKeeperDirectory.write(tree, folder);
       RestoreSource source =
           RestoreSource.of(file, tree.origin(), tree.revision(), tree.keys(), Keyspaces.OF_TREES);

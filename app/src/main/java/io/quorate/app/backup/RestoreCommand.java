@@ -381,8 +381,12 @@ public final class RestoreCommand extends Subcommand {
       if (mayBeMove) {
         restore.holdLeases();
       }
+      if (unverified) {
+        files.ignoreDigests();
+      }
       Restore.Result result = restore.run();
       show(result, files.sources());
+      files.doubts().forEach(doubt -> err().println("warning: " + doubt));
       for (Path behind : files.possiblyBehind()) {
         err()
             .printf(

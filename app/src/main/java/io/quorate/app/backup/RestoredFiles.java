@@ -51,6 +51,17 @@ record RestoredFiles(Optional<EtcdBackup> main, Map<String, EtcdBackup> others) 
     return sources;
   }
 
+  /// Warnings about the keyspaces that may lack keys.
+  List<String> doubts() throws IOException {
+    return byKeyspace().values().stream().flatMap(each -> each.doubt().stream()).toList();
+  }
+
+  void ignoreDigests() throws IOException {
+    for (EtcdBackup each : byKeyspace().values()) {
+      each.ignoreDigests();
+    }
+  }
+
   /// The files that a member without a leader has written.
   List<Path> possiblyBehind() throws IOException {
     return byKeyspace().values().stream()

@@ -5,8 +5,10 @@ import io.quorate.kv.Lease;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.SortedMap;
 
 /// The saved content of a keyspace, from which it can be restored.
 public interface Backup extends Closeable {
@@ -33,6 +35,19 @@ public interface Backup extends Closeable {
   /// encodes them; or empty.
   default Bytes usedRevisions() throws IOException {
     return Bytes.EMPTY;
+  }
+
+  /// Upper bounds of the revisions that keyspaces are known to have reached after this backup, by
+  /// name. Only an archive knows them.
+  default SortedMap<String, Long> reachedRevisions() {
+    return Collections.emptySortedMap();
+  }
+
+  /// The revision of a keyspace that is restored from this backup.
+  ///
+  /// @param bump is added to the highest known revision; 0 keeps the revision of the backup
+  default long revisionAfter(long bump) {
+    return revision() + bump;
   }
 
   /// The limits and placement rules in the backup of a cluster, as the server encodes them; or

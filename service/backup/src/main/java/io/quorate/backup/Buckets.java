@@ -39,6 +39,12 @@ final class Buckets {
   /// Another one, in the backup of a cluster; see [Backup#usedRevisions].
   static final Bytes USED_REVISIONS = Bytes.utf8("quorateUsedRevisions");
 
+  /// Another one, in a backup from an archive; see [Backup#reachedRevisions].
+  static final Bytes REACHED_REVISIONS = Bytes.utf8("quorateReachedRevisions");
+
+  /// Another one, for each keyspace: the [io.quorate.kv.KeyDigest] of its changes.
+  static final Bytes DIGEST = Bytes.utf8("quorateDigest");
+
   // In LEASE, the messages have these fields, both varints.
   static final int LEASE_ID_FIELD = 1;
   static final int LEASE_TTL_FIELD = 2;

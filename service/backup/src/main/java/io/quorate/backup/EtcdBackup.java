@@ -11,6 +11,8 @@ import io.quorate.backup.bbolt.Bucket;
 import io.quorate.backup.bbolt.EntryVisitor;
 import io.quorate.backup.bbolt.InvalidBoltFileException;
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.Decoder;
+import io.quorate.kv.KeyDigest;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.Lease;
 import io.quorate.kv.format.EtcdRecord;
@@ -33,6 +35,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -61,6 +65,15 @@ public final class EtcdBackup implements Backup {
 
   private final Optional<Origin> origin;
 
+  /// Whether Quorate has written the file. An etcd server that was restored from our file keeps our
+  /// entries, and its own backups have them with other keys. It adds its members and log index,
+  /// which shows that.
+  private final boolean isOurs;
+
+  private final SortedMap<String, Long> reachedRevisions;
+  private final Optional<KeyDigest> digest;
+  private boolean checksDigest = true;
+
   /// Whether etcd was still removing what its last compaction makes obsolete.
   private final boolean isCompacting;
 
@@ -69,14 +82,15 @@ public final class EtcdBackup implements Backup {
 
   private @Nullable SequencedMap<FurtherKeyspace, EtcdBackup> further;
 
-  /// @param given the origin of a further keyspace
+  /// @param first the first keyspace of the file; null if this is that one
+  /// @param name of a further keyspace
   private EtcdBackup(
-      Path path, FileChannel channel, BoltFile file, String prefix, Optional<Origin> given)
+      Path path, FileChannel channel, BoltFile file, @Nullable EtcdBackup first, String name)
       throws IOException {
     this.path = path;
     this.channel = channel;
     this.file = file;
-    this.prefix = prefix;
+    this.prefix = first == null ? "" : Buckets.prefix(name);
     Optional<Bucket> keys = file.bucket(prefix + Buckets.KEY);
     if (keys.isEmpty()) {
       throw new InvalidBackupException(path, "no etcd server has written this database");
@@ -90,17 +104,40 @@ public final class EtcdBackup implements Backup {
     this.mayBeBehind = meta.containsKey(Buckets.WITHOUT_LEADER);
     this.logIndex = meta.getOrDefault(Buckets.LOG_INDEX, Bytes.EMPTY).word(0);
     this.isCompacting = compaction(meta, Buckets.FINISHED_COMPACTION) < compactRevision;
-    this.origin = given.isPresent() ? given : ownOrigin(meta);
+    this.isOurs = logIndex == EtcdBackupWriter.LOG_INDEX && members().isEmpty();
+    Map<Bytes, Bytes> ours = isOurs ? meta : Map.of();
+    this.origin = first == null ? ownOrigin(meta) : Optional.of(first.originOf(name));
+    this.reachedRevisions = first == null ? readReachedRevisions(ours) : first.reachedRevisions;
+    this.digest = readDigest(ours);
     Optional<Bytes> last = keys.get().lastKey();
     long lastChange = last.isPresent() ? Revision.read(last.get(), this::invalid).main() : 1;
     // A compaction can remove the last change, if it is a deletion.
     this.revision = Math.max(lastChange, compactRevision);
   }
 
-  /// An etcd server that was restored from our file keeps our entries, and its own backups have
-  /// them with other keys. It adds its members and log index, which shows that.
+  private Optional<KeyDigest> readDigest(Map<Bytes, Bytes> meta) throws IOException {
+    Bytes value = meta.get(Buckets.DIGEST);
+    return value == null
+        ? Optional.empty()
+        : Optional.of(KeyDigest.read(Decoder.of(value, this::invalid)));
+  }
+
+  private SortedMap<String, Long> readReachedRevisions(Map<Bytes, Bytes> meta) throws IOException {
+    SortedMap<String, Long> reached = new TreeMap<>();
+    Decoder<IOException> in =
+        Decoder.of(meta.getOrDefault(Buckets.REACHED_REVISIONS, Bytes.EMPTY), this::invalid);
+    while (!in.atEnd()) {
+      reached.put(in.text(), in.u64());
+    }
+    return Collections.unmodifiableSortedMap(reached);
+  }
+
+  private Origin originOf(String keyspace) {
+    return origin.map(first -> first.withKeyspace(keyspace)).orElse(Origin.named(keyspace));
+  }
+
   private Optional<Origin> ownOrigin(Map<Bytes, Bytes> meta) throws IOException {
-    if (logIndex != EtcdBackupWriter.LOG_INDEX || !members().isEmpty()) {
+    if (!isOurs) {
       return Optional.empty();
     }
     boolean isOfCluster = file.names().stream().anyMatch(Buckets.FURTHER_KEYS.asMatchPredicate());
@@ -138,7 +175,7 @@ public final class EtcdBackup implements Backup {
         verify(path, channel, databaseBytes, hasHash);
       }
       return new EtcdBackup(
-          path, channel, BoltFile.open(channel, databaseBytes), "", Optional.empty());
+          path, channel, BoltFile.open(channel, databaseBytes), null, FIRST_KEYSPACE);
     } catch (InvalidBoltFileException e) {
       channel.close();
       throw new InvalidBackupException(path, e.reason());
@@ -204,10 +241,9 @@ public final class EtcdBackup implements Backup {
       Matcher matcher = Buckets.FURTHER_KEYS.matcher(bucket);
       if (matcher.matches()) {
         String name = matcher.group(1);
-        Origin own = origin.map(first -> first.withKeyspace(name)).orElse(Origin.named(name));
         EtcdBackup keys;
         try {
-          keys = new EtcdBackup(path, channel, file, Buckets.prefix(name), Optional.of(own));
+          keys = new EtcdBackup(path, channel, file, this, name);
         } catch (InvalidBoltFileException e) {
           throw invalid(e.reason());
         }
@@ -236,6 +272,46 @@ public final class EtcdBackup implements Backup {
   @Override
   public Bytes usedRevisions() throws IOException {
     return entries(Buckets.META).getOrDefault(Buckets.USED_REVISIONS, Bytes.EMPTY);
+  }
+
+  @Override
+  public SortedMap<String, Long> reachedRevisions() {
+    return reachedRevisions;
+  }
+
+  @Override
+  public long revisionAfter(long bump) {
+    long reached =
+        origin.map(saved -> reachedRevisions.getOrDefault(saved.keyspace(), 0L)).orElse(0L);
+    return bump == 0 ? revision : Math.max(revision, reached) + bump;
+  }
+
+  /// Whether the file has the digest of its source, with which [#changes] compares it.
+  public boolean hasDigest() {
+    return digest.isPresent();
+  }
+
+  /// Accepts all keyspaces of the file even if they differ from their digests.
+  public void ignoreDigests() throws IOException {
+    keyspaces().forEach(each -> each.checksDigest = false);
+  }
+
+  /// A warning if this keyspace [may lack keys][KeyDigest#isNeededAt].
+  public Optional<String> doubt() {
+    return isOurs && digest.isEmpty() && KeyDigest.isNeededAt(revision)
+        ? Optional.of(
+            "%s may lack keys, because a release before 0.7 has copied it above revision 2,147,483,648; compare the number of keys with another source"
+                .formatted(label()))
+        : Optional.empty();
+  }
+
+  /// The [#doubt] of each keyspace in the file.
+  public List<String> doubts() throws IOException {
+    return keyspaces().stream().flatMap(each -> each.doubt().stream()).toList();
+  }
+
+  private String label() {
+    return origin.map(saved -> "keyspace " + saved.keyspace()).orElse("the keyspace");
   }
 
   /// Where the keys come from. Empty if etcd has written the file, or if a release before 0.6 has
@@ -301,10 +377,12 @@ public final class EtcdBackup implements Backup {
     return mayBeBehind;
   }
 
-  /// Reads all changes in the order of their revisions.
+  /// Reads all changes in the order of their revisions. At their end, it compares them with the
+  /// digest of their source.
   @Override
   public void changes(ChangeVisitor visitor) throws IOException {
     KeyCount count = new KeyCount(compactRevision);
+    KeyDigest.Builder found = new KeyDigest.Builder();
     forEach(
         Buckets.KEY,
         (key, message) -> {
@@ -314,9 +392,14 @@ public final class EtcdBackup implements Backup {
           if (!change.key().isEmpty()) {
             check(at, change);
             count.add(change);
+            found.add(change);
             visitor.visit(change, (int) at.sub());
           }
         });
+    if (checksDigest && digest.isPresent() && !digest.get().equals(found.build())) {
+      throw invalid(
+          "%s has %s, but its source had %s".formatted(label(), found.build(), digest.get()));
+    }
     if (!isCompacting) {
       keyCount = OptionalLong.of(count.keys());
     }

@@ -9,6 +9,7 @@ import io.quorate.backup.bbolt.BucketWriter;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Encoder;
 import io.quorate.bytes.JsonText;
+import io.quorate.kv.KeyDigest;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.Lease;
 import io.quorate.kv.format.EtcdRecord;
@@ -18,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +51,9 @@ public final class EtcdBackupWriter implements Closeable {
   private final Encoder key = new Encoder();
   private final Encoder value = new Encoder();
 
+  private final KeyDigest.Builder written = new KeyDigest.Builder();
+  private Optional<KeyDigest> digest = Optional.empty();
+  private SortedMap<String, Long> reachedRevisions = Collections.emptySortedMap();
   private long lastRevision;
   private boolean mayBeBehind;
   private Bytes settings = Bytes.EMPTY;
@@ -115,6 +120,30 @@ public final class EtcdBackupWriter implements Closeable {
     EtcdRecord.writeValue(change, value);
     changes.add(key.asBuffer(), value.asBuffer());
     lastRevision = change.modRevision();
+    written.add(change);
+  }
+
+  /// The digest of the changes that were added.
+  public KeyDigest written() {
+    return written.build();
+  }
+
+  /// Compares all changes with their source, and stores the digest for restores.
+  ///
+  /// @param name of the keyspace, for the message
+  /// @throws IOException if they differ
+  public void confirm(String name, KeyDigest source) throws IOException {
+    if (!written().equals(source)) {
+      throw new IOException(
+          "the copy of keyspace %s has %s, but its replica has %s; save it at another member, and report this as a bug"
+              .formatted(name, written(), source));
+    }
+    digest = Optional.of(source);
+  }
+
+  /// See [Backup#reachedRevisions].
+  public void setReachedRevisions(SortedMap<String, Long> byName) {
+    reachedRevisions = byName;
   }
 
   /// See [EtcdBackup#origin]. Further keyspaces have that of the first one, with their own names.
@@ -173,6 +202,13 @@ public final class EtcdBackupWriter implements Closeable {
       meta.put(Buckets.SCHEDULED_COMPACTION, encoder.toBytes());
     }
     origin.ifPresent(saved -> saved.writeTo(meta));
+    digest.ifPresent(
+        confirmed -> meta.put(Buckets.DIGEST, confirmed.writeTo(new Encoder()).toBytes()));
+    if (!reachedRevisions.isEmpty()) {
+      Encoder encoder = new Encoder();
+      reachedRevisions.forEach((name, reached) -> encoder.text(name).u64(reached));
+      meta.put(Buckets.REACHED_REVISIONS, encoder.toBytes());
+    }
     if (!usedRevisions.isEmpty()) {
       meta.put(Buckets.USED_REVISIONS, usedRevisions);
     }

@@ -6,15 +6,15 @@ import io.quorate.kv.KeyValue;
 ///
 /// A complete compaction leaves at most one change of each key up to its revision. After that
 /// revision, a key begins with version 1 and ends with a deletion.
-final class KeyCount {
+public final class KeyCount {
   private final long compactRevision;
   private long keys;
 
-  KeyCount(long compactRevision) {
+  public KeyCount(long compactRevision) {
     this.compactRevision = compactRevision;
   }
 
-  void add(KeyValue change) {
+  public void add(KeyValue change) {
     if (change.modRevision() <= compactRevision) {
       keys += change.isDeletion() ? 0 : 1;
     } else if (change.isDeletion()) {
@@ -24,7 +24,7 @@ final class KeyCount {
     }
   }
 
-  long keys() {
+  public long keys() {
     return keys;
   }
 }

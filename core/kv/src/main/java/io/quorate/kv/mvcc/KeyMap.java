@@ -64,6 +64,16 @@ public abstract sealed class KeyMap permits KeyTree, KeyTreeView {
     return new RangeSize(count(from, end), Math.max(0, before - valueBytesBefore(from)));
   }
 
+  /// Measures all living keys. Needs only the root.
+  public final RangeSize size() {
+    Node root = root();
+    return new RangeSize(root.live(), root.valueBytes());
+  }
+
+  public final boolean hasRootInMemory() {
+    return rootRef().ifInMemory() != null;
+  }
+
   private long valueBytesBefore(Bytes key) {
     long bytes = 0;
     Node node = root();

@@ -1,6 +1,7 @@
 package io.quorate.kv.state;
 
 import io.quorate.kv.HistoryEntry;
+import io.quorate.kv.KeyDigest;
 import io.quorate.kv.Lease;
 import io.quorate.kv.execute.Leases;
 import java.util.Iterator;
@@ -35,6 +36,18 @@ public final class KvSnapshot {
   /// may have to be read from a disk.
   public Iterator<HistoryEntry> history() {
     return view.history();
+  }
+
+  /// The digest that the [#history] must have. Reads the tree of keys, and not the log.
+  ///
+  /// @param goesOn is called often, and may end the read with an exception
+  public KeyDigest historyDigest(Runnable goesOn) {
+    return view.cancelledWhen(
+            () -> {
+              goesOn.run();
+              return false;
+            })
+        .historyDigest();
   }
 
   /// Writes the snapshot, from which [KvStore#restore] creates an equal store. Equal content

@@ -12,6 +12,7 @@ import io.quorate.kv.Lease;
 import io.quorate.kv.MalformedCommandException;
 import io.quorate.kv.MalformedSnapshotException;
 import io.quorate.kv.RangeResult;
+import io.quorate.kv.RangeSize;
 import io.quorate.kv.TransactionPart;
 import io.quorate.kv.UnavailableValueException;
 import io.quorate.kv.execute.CommandExecution;
@@ -517,5 +518,10 @@ public final class KvStore {
   /// The number of keys that have a lease.
   public long leasedKeyCount() {
     return keys.leases().count();
+  }
+
+  /// Returns the present [KvView#size] if that needs no file.
+  public Optional<RangeSize> sizeInMemory() {
+    return keys.hasRootInMemory() ? Optional.of(keys.size()) : Optional.empty();
   }
 }

@@ -4,6 +4,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
 import io.quorate.kv.HashResult;
 import io.quorate.kv.HistoryEntry;
+import io.quorate.kv.KeyDigest;
 import io.quorate.kv.KeyRange;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.KvError;
@@ -12,6 +13,7 @@ import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.LostValueException;
 import io.quorate.kv.RangeResult;
+import io.quorate.kv.RangeSize;
 import io.quorate.kv.TxnResult;
 import io.quorate.kv.execute.Leases;
 import io.quorate.kv.execute.LongCommands;
@@ -42,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The content of a [KvStore] at one moment. Immutable; any thread may read it at any time.
 public final class KvView {
+  private static final int DIGEST_STEP_BYTES = 2 << 20;
+
   private final KeyTreeView keys;
   private final ChangeLog.View log;
   private final List<Command.Prepare> prepared;
@@ -177,6 +181,11 @@ public final class KvView {
     return keys.count(Bytes.EMPTY, Bytes.EMPTY);
   }
 
+  /// The number of keys, and the length of their values.
+  public RangeSize size() {
+    return keys.size();
+  }
+
   /// The number of keys in a range, in logarithmic time. At most 1 for a single key, whether it
   /// exists or not.
   public int count(Bytes key, Bytes rangeEnd) {
@@ -260,6 +269,45 @@ public final class KvView {
     return living != null
         && living.revision() == version.kv().modRevision()
         && living.sub() == version.sub();
+  }
+
+  /// Adds some of the [living][#isLiving] versions to a digest, in a short time. Reads the tree of
+  /// keys, and not the log.
+  ///
+  /// @return the key with which to continue; empty at the end
+  public Optional<Bytes> addLiving(Bytes from, KeyDigest.Builder digest) {
+    long[] budget = {DIGEST_STEP_BYTES};
+    @Nullable Bytes[] next = {null};
+    keys.visitLiving(
+        from,
+        Bytes.EMPTY,
+        living -> {
+          if (budget[0] <= 0) {
+            next[0] = living.key();
+            return false;
+          }
+          budget[0] -= KeyValue.footprint(living.keyLength());
+          digest.add(living.key(), living.revision(), living.length(), false);
+          return true;
+        });
+    return Optional.ofNullable(next[0]);
+  }
+
+  /// See [KvSnapshot#historyDigest].
+  KeyDigest historyDigest() {
+    KeyDigest.Builder digest = new KeyDigest.Builder();
+    keys.visit(
+        Bytes.EMPTY,
+        Bytes.EMPTY,
+        newest -> {
+          Bytes key = newest.key();
+          for (int i = newest.firstNeeded(compactRevision); i <= newest.age(); i++) {
+            Version version = newest.at(i);
+            digest.add(key, version.revision(), version.length(), version.isDeletion());
+          }
+          return true;
+        });
+    return digest.build();
   }
 
   /// See [KvSnapshot#history].

@@ -4,6 +4,7 @@ import io.quorate.api.archive.ArchivePage;
 import io.quorate.kv.KeyValue;
 import io.quorate.server.rpc.ResponseMapper;
 import java.util.Iterator;
+import java.util.function.Predicate;
 
 /// Divides versions into pages. There is at least one. A page also ends after many versions that
 /// are not wanted, so that the client hears of a long scan.
@@ -16,17 +17,23 @@ final class ArchivePages implements Iterator<ArchivePage> {
 
   private final Iterator<Scanned> versions;
   private final long revision;
+  private final Predicate<ArchivePage.Builder> completes;
   private long number;
   private long scannedBytes;
+  private boolean isComplete;
 
-  ArchivePages(Iterator<Scanned> versions, long revision) {
+  /// @param completes gets each page from the last version on, and returns whether that page is the
+  ///   last one
+  ArchivePages(
+      Iterator<Scanned> versions, long revision, Predicate<ArchivePage.Builder> completes) {
+    this.completes = completes;
     this.versions = versions;
     this.revision = revision;
   }
 
   @Override
   public boolean hasNext() {
-    return number == 0 || versions.hasNext();
+    return !isComplete;
   }
 
   @Override
@@ -43,6 +50,7 @@ final class ArchivePages implements Iterator<ArchivePage> {
         bytes += version.footprint();
       }
     }
+    isComplete = !versions.hasNext() && completes.test(page);
     return page.setScannedBytes(scannedBytes).build();
   }
 }

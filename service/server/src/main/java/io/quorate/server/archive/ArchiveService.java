@@ -2,9 +2,7 @@ package io.quorate.server.archive;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
-import io.quorate.api.archive.ArchiveCoverage;
 import io.quorate.api.archive.ArchiveStatus;
 import io.quorate.api.archive.ArchivesGrpc;
 import io.quorate.api.archive.ClusterDescription;
@@ -185,7 +183,9 @@ public record ArchiveService(
           } else {
             reply.answer(
                 ReportArchiveResponse.newBuilder()
-                    .setNeedsCoverage(noted.coverage().isEmpty())
+                    .setNeedsCoverage(
+                        noted.coverage().isEmpty()
+                            || !noted.decodedCoverage().getProblem().isEmpty())
                     .build());
           }
         });
@@ -255,16 +255,8 @@ public record ArchiveService(
           .setAgeMillis(archive.ageAt(now).toMillis())
           .setAgeMaxMillis(archive.ageMax().toMillis())
           .addAllBehind(archive.behind())
-          .setCoverage(coverageOf(archive));
+          .setCoverage(archive.decodedCoverage());
     }
     return response.build();
-  }
-
-  private static ArchiveCoverage coverageOf(ArchiveList.Entry archive) {
-    try {
-      return ArchiveCoverage.parseFrom(archive.coverage().toArray());
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("a member has encoded the coverage", e);
-    }
   }
 }

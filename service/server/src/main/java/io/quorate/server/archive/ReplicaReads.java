@@ -10,6 +10,7 @@ import io.quorate.api.archive.ReadBaseRequest;
 import io.quorate.api.archive.ReadChangesRequest;
 import io.quorate.api.archive.ReadPositionRequest;
 import io.quorate.kv.Changes;
+import io.quorate.kv.RangeSize;
 import io.quorate.kv.state.KvStore;
 import io.quorate.kv.state.KvView;
 import io.quorate.runtime.Consistency;
@@ -35,8 +36,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /// The calls of Quorate's `Archives` service that read one keyspace, at one of its replicas.
 public final class ReplicaReads {
@@ -95,7 +98,11 @@ public final class ReplicaReads {
 
   private void readPosition(
       Keyspace keyspace, ReadPositionRequest request, Reply<KeyspacePosition> reply) {
-    record Read(FollowedReplica replica, KeyspacePosition position) {}
+    record Read(
+        FollowedReplica replica,
+        KeyspacePosition position,
+        Supplier<RangeSize> size,
+        boolean needsFile) {}
     if (!isMeant(keyspace, request.getTimeline(), request.getGroup(), reply)) {
       return;
     }
@@ -105,7 +112,12 @@ public final class ReplicaReads {
             Consistency.LINEARIZABLE,
             store -> {
               FollowedReplica replica = follow(keyspace, store, request.getArchive());
-              return new Read(replica, replica.position(request));
+              Optional<RangeSize> size = store.sizeInMemory();
+              return new Read(
+                  replica,
+                  replica.position(request),
+                  size.isPresent() ? size::get : store.view()::size,
+                  size.isEmpty());
             },
             reply,
             read -> {
@@ -113,8 +125,19 @@ public final class ReplicaReads {
                   request.getHoldTransactions()
                       ? read.replica::holdTransactions
                       : read.replica::admitTransactions);
-              reply.answer(read.position);
+              reply.answerBy(
+                  read.needsFile ? threads : Runnable::run,
+                  () -> reply.answer(withSize(read.position, read.size.get())));
             });
+  }
+
+  private static KeyspacePosition withSize(KeyspacePosition position, RangeSize size) {
+    return position.toBuilder()
+        .setSize(
+            KeyspacePosition.Size.newBuilder()
+                .setKeys(size.keys())
+                .setValueBytes(size.valueBytes()))
+        .build();
   }
 
   private FollowedReplica follow(Keyspace keyspace, KvStore store, String archive) {
@@ -195,7 +218,8 @@ public final class ReplicaReads {
   }
 
   private static ArchivePages pagesOf(ChangesBetween changes, long last) {
-    return new ArchivePages(Iterators.transform(changes, each -> new Scanned(each, true)), last);
+    return new ArchivePages(
+        Iterators.transform(changes, each -> new Scanned(each, true)), last, _ -> true);
   }
 
   /// The pages must not keep the keys of a read that was ended for lack of memory.
@@ -204,7 +228,8 @@ public final class ReplicaReads {
     return new ArchivePages(
         Iterators.transform(
             view.loggedVersions(), each -> new Scanned(each.kv(), read.view().isLiving(each))),
-        view.revision());
+        view.revision(),
+        new BaseDigest(read)::complete);
   }
 
   /// This member may be behind, and have an earlier keyspace with the same name. Or a restored

@@ -1,10 +1,12 @@
 package io.quorate.server.backup;
 
 import io.quorate.kv.HistoryEntry;
+import io.quorate.kv.KeyDigest;
 import io.quorate.kv.Lease;
 import io.quorate.kv.state.KvSnapshot;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /// One keyspace in a [ClusterCut], at one of its replicas. The methods are called in their order
@@ -12,10 +14,23 @@ import java.util.concurrent.CompletableFuture;
 /// Futures fail with a [io.grpc.StatusRuntimeException].
 interface CutPart extends AutoCloseable {
   /// The keys of one moment. They can be read once, until the part is closed.
+  ///
+  /// @param digest that of the history, from the tree of keys; empty from a member before release
+  ///   0.7
   record Content(
-      long revision, long compactRevision, List<Lease> leases, Iterator<HistoryEntry> history) {
-    static Content of(KvSnapshot keys) {
-      return new Content(keys.revision(), keys.compactRevision(), keys.leases(), keys.history());
+      long revision,
+      long compactRevision,
+      List<Lease> leases,
+      Optional<KeyDigest> digest,
+      Iterator<HistoryEntry> history) {
+    /// @param goesOn may end the read of the tree with an exception
+    static Content of(KvSnapshot keys, Runnable goesOn) {
+      return new Content(
+          keys.revision(),
+          keys.compactRevision(),
+          keys.leases(),
+          Optional.of(keys.historyDigest(goesOn)),
+          keys.history());
     }
   }
 

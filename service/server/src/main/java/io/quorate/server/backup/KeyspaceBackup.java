@@ -6,6 +6,7 @@ import io.quorate.backup.EtcdUsers;
 import io.quorate.backup.FurtherKeyspace;
 import io.quorate.backup.Origin;
 import io.quorate.kv.HistoryEntry;
+import io.quorate.kv.KeyDigest;
 import io.quorate.kv.state.KvSnapshot;
 import io.quorate.server.auth.AuthState;
 import io.quorate.server.auth.AuthStore;
@@ -133,6 +134,7 @@ public final class KeyspaceBackup {
                 file,
                 client.isTenant() ? content.withoutUsers() : content,
                 originOf(keyspace),
+                read::requireWanted,
                 check(read::requireWanted));
           }
           warnOfOthers(name);
@@ -197,7 +199,7 @@ public final class KeyspaceBackup {
     try (EtcdBackupWriter writer =
         EtcdBackupWriter.create(file, keys.revision(), keys.compactRevision())) {
       writer.setOrigin(origin);
-      addHistory(writer, keys.history(), check(first::requireWanted));
+      addHistory(writer, Keyspaces.DEFAULT, keys, check(first::requireWanted));
       first.close();
       for (ClusterCut.Part part : cut.parts().subList(1, cut.parts().size())) {
         addFurther(writer, part, cut.users());
@@ -222,7 +224,7 @@ public final class KeyspaceBackup {
             new FurtherKeyspace(entry.name(), entry.engine().word(), entry.quota().number()),
             keys.revision(),
             keys.compactRevision());
-    addHistory(writer, keys.history(), check(part.keys()::requireWanted));
+    addHistory(writer, entry.name(), keys, check(part.keys()::requireWanted));
     part.keys().close();
     EtcdUsers all = BackupUsers.of(auth, entry.name());
     writer.finish(
@@ -251,16 +253,17 @@ public final class KeyspaceBackup {
 
   /// Writes the file of one keyspace outside of a server.
   static void write(Path file, BackupContent content, Origin origin) throws IOException {
-    write(file, content, origin, () -> {});
+    write(file, content, origin, () -> {}, () -> {});
   }
 
-  private static void write(Path file, BackupContent content, Origin origin, Check goesOn)
+  private static void write(
+      Path file, BackupContent content, Origin origin, Runnable requireWanted, Check goesOn)
       throws IOException {
-    KvSnapshot keys = content.keys();
+    CutPart.Content keys = CutPart.Content.of(content.keys(), requireWanted);
     try (EtcdBackupWriter writer =
         EtcdBackupWriter.create(file, keys.revision(), keys.compactRevision())) {
       writer.setOrigin(origin);
-      addHistory(writer, keys.history(), goesOn);
+      addHistory(writer, origin.keyspace(), keys, goesOn);
       if (content.mayBeBehind()) {
         writer.markAsPossiblyBehind();
       }
@@ -269,7 +272,8 @@ public final class KeyspaceBackup {
   }
 
   private static void addHistory(
-      EtcdBackupWriter writer, Iterator<HistoryEntry> history, Check goesOn) throws IOException {
+      EtcdBackupWriter writer, String name, CutPart.Content keys, Check goesOn) throws IOException {
+    Iterator<HistoryEntry> history = keys.history();
 
     long unchecked = CHECKED_BYTES;
     while (history.hasNext()) {
@@ -280,6 +284,13 @@ public final class KeyspaceBackup {
       HistoryEntry entry = history.next();
       writer.add(entry.kv(), entry.sub());
       unchecked += ENTRY_OVERHEAD + entry.kv().key().length() + entry.kv().value().length();
+    }
+    if (keys.digest().isPresent()) {
+      writer.confirm(name, keys.digest().get());
+    } else if (KeyDigest.isNeededAt(keys.revision())) {
+      LOG.warn(
+          "the backup of keyspace {} may lack keys, because it comes from a member before release 0.7",
+          name);
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /// Sends one keyspace of a backup to a running cluster: its leases, and the last version of each
@@ -50,6 +51,7 @@ public final class KeyspaceUpload {
   private final Map<Bytes, KeyVersion> lastVersions = new HashMap<>();
   private final SortedMap<Long, Long> leaseSeconds = new TreeMap<>();
   private LongConsumer progress = _ -> {};
+  private Consumer<String> warnings = _ -> {};
   private long partBytes;
   private boolean reusesRevisions;
   private boolean mayRepeatRevisions;
@@ -69,6 +71,12 @@ public final class KeyspaceUpload {
   /// @param listener gets the size of each part that the cluster has taken
   public void reportProgress(LongConsumer listener) {
     progress = listener;
+  }
+
+  /// @param listener gets the reason if the backup may lack keys, before anything changes. It may
+  ///   end the upload with an exception
+  public void reportDoubt(Consumer<String> listener) {
+    warnings = listener;
   }
 
   /// Ignores the revisions that earlier keyspaces with the name have used.
@@ -95,6 +103,7 @@ public final class KeyspaceUpload {
         throw new IOException("--bump-revision %d is too large".formatted(addedRevisions));
       }
       survey(backup);
+      backup.doubt().ifPresent(warnings);
       BeginRestoreResponse begun =
           cluster.beginRestore(
               BeginRestoreRequest.newBuilder()
@@ -112,7 +121,12 @@ public final class KeyspaceUpload {
         }
       });
       backup.changes(this::add);
-      part.setRevision(Math.max(backup.revision() + addedRevisions, begun.getMinRevision()))
+      part.setRevision(
+              Math.max(
+                  reusesRevisions
+                      ? backup.revision() + addedRevisions
+                      : backup.revisionAfter(addedRevisions),
+                  begun.getMinRevision()))
           .setLast(true);
       sendPart();
       return new Result(

@@ -71,7 +71,7 @@ final class LocalPart implements CutPart {
 
   @Override
   public Content content() {
-    return Content.of(Objects.requireNonNull(taken).keys);
+    return Content.of(Objects.requireNonNull(taken).keys, read::requireWanted);
   }
 
   @Override

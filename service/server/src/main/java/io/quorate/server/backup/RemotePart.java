@@ -5,6 +5,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
 import io.quorate.kv.HistoryEntry;
+import io.quorate.kv.KeyDigest;
 import io.quorate.kv.Lease;
 import io.quorate.kv.format.KvResultCodec;
 import io.quorate.protocol.Content;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,7 @@ final class RemotePart implements CutPart {
   private CompletableFuture<Bytes> response = new CompletableFuture<>();
   private @Nullable Status failure;
   private boolean isClosed;
+  private volatile boolean offersDigest;
 
   RemotePart(MemberCalls calls, NodeId member, KeyspaceEntry entry, KeyspaceBackup.Client client) {
     this.member = member;
@@ -85,7 +88,7 @@ final class RemotePart implements CutPart {
 
   @Override
   public CompletableFuture<?> read() {
-    return ask(ServedPart.Step.READ);
+    return ask(ServedPart.Step.READ).thenApply(in -> offersDigest = !in.atEnd() && in.flag());
   }
 
   @Override
@@ -107,7 +110,11 @@ final class RemotePart implements CutPart {
     while (!in.atEnd()) {
       leases.add(new Lease(in.u64(), in.varint(), in.varint()));
     }
-    return new Content(revision, compactRevision, leases, new FetchedHistory());
+    Optional<KeyDigest> digest =
+        offersDigest
+            ? Optional.of(KeyDigest.read(BackupSource.await(ask(ServedPart.Step.DIGEST))))
+            : Optional.empty();
+    return new Content(revision, compactRevision, leases, digest, new FetchedHistory());
   }
 
   /// An empty chunk ends the history.

@@ -1,5 +1,7 @@
 package io.quorate.server.backup;
 
+import io.quorate.kv.Compare;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toMap;
@@ -319,7 +321,13 @@ public final class Restore {
     Bytes saved = first == null ? Bytes.EMPTY : first.usedRevisions();
     checksum.update(saved.asBuffer());
     Map<String, Long> revisions = new TreeMap<>();
-    backups.forEach((name, backup) -> revisions.put(name, backup.revision()));
+    backups.forEach((name, backup) -> revisions.put(name, reachedRevision(backup)));
+    if (first != null && !first.reachedRevisions().isEmpty()) {
+      first
+          .reachedRevisions()
+          .forEach((name, reached) -> revisions.merge(name, reached, Math::max));
+      checksum.update(revisions.toString().getBytes(UTF_8));
+    }
     Set<String> separate = new TreeSet<>(given);
     separate.remove(Keyspaces.DEFAULT);
     return SavedRevisions.restore(saved, revisions, separate, addedRevisions);
@@ -390,7 +398,7 @@ public final class Restore {
     return new KeyspaceLoader(
         backup,
         name,
-        addedRevisions,
+        backup.revisionAfter(addedRevisions) - backup.revision(),
         holdsLeases && !name.equals(Keyspaces.OF_TREES),
         observer,
         sum);
@@ -427,9 +435,14 @@ public final class Restore {
 
   /// The same flags give the cluster the id of its source, so its clients must not see a lower
   /// term. Until all members have started, the term is the epoch.
-  private static long firstEpoch(Backup backup) throws IOException {
-    long term = ClientTerm.of(backup.term(), backup.revision());
+  private long firstEpoch(Backup backup) throws IOException {
+    long term = ClientTerm.of(backup.term(), reachedRevision(backup));
     return Math.clamp(term, 0, Long.MAX_VALUE / 2) + ELECTIONS_AFTER_BACKUP_MAX;
+  }
+
+  /// The revision to which the restore adds its own.
+  private long reachedRevision(Backup backup) {
+    return backup.revisionAfter(addedRevisions) - addedRevisions;
   }
 
   /// @throws IOException if a restore would refuse this data directory

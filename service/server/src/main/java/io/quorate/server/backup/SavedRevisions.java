@@ -28,7 +28,7 @@ final class SavedRevisions {
 
   /// The state with which a restored cluster begins.
   ///
-  /// @param revisions those of the keyspaces in their files, by name
+  /// @param revisions the highest ones that the files know, by name; also of later keyspaces
   /// @param separate the keyspaces from files of their own, which may be older than the backup of
   ///   the cluster
   /// @param added see [Restore]
@@ -48,7 +48,10 @@ final class SavedRevisions {
       if (added > 0 && separate.contains(each.getKey())) {
         used = used.created(each.getKey());
       }
-      used = used.reached(each.getKey(), each.getValue() + added);
+      // A ceiling of its own must not be below the one that the name has shared with others.
+      long shared =
+          used.byName().containsKey(each.getKey()) ? 0 : used.otherNames() - UsedRevisions.MARGIN;
+      used = used.reached(each.getKey(), Math.max(shared, each.getValue() + added));
     }
     return used;
   }

@@ -26,12 +26,15 @@ final class ServedPart implements MemberStream.Listener {
     CHECK,
     ADMIT,
     HEAD,
+    /// Only if the response to `READ` has offered it, which it does from release 0.7 on.
+    DIGEST,
     CHUNK
   }
 
   private final LocalPart part;
   private final MemberStream stream;
   private final Scheduler scheduler;
+  private volatile Bytes digest = Bytes.EMPTY;
   private volatile Iterator<HistoryEntry> history = Collections.emptyIterator();
 
   ServedPart(Keyspace keyspace, MemberStream stream, Scheduler scheduler) {
@@ -43,10 +46,11 @@ final class ServedPart implements MemberStream.Listener {
   @Override
   public void onMessage(Bytes message) {
     switch (Step.valueOf(message.toUtf8())) {
-      case READ -> respond(part.read().thenApply(_ -> new Encoder()));
+      case READ -> respond(part.read().thenApply(_ -> new Encoder().flag(true)));
       case CHECK -> respond(part.isUnchanged().thenApply(new Encoder()::flag));
       case ADMIT -> part.admitTransactions();
       case HEAD -> respond(CompletableFuture.supplyAsync(this::head, scheduler::runInBackground));
+      case DIGEST -> stream.send(digest);
       case CHUNK -> respond(CompletableFuture.supplyAsync(this::chunk, scheduler::runInBackground));
     }
   }
@@ -69,6 +73,7 @@ final class ServedPart implements MemberStream.Listener {
   private Encoder head() {
     CutPart.Content content = part.content();
     history = content.history();
+    digest = content.digest().orElseThrow().writeTo(new Encoder()).toBytes();
     Encoder out = new Encoder().u64(content.revision()).u64(content.compactRevision());
     content
         .leases()

@@ -1,5 +1,7 @@
 package io.quorate.server.cluster;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.api.archive.ArchiveCoverage;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
@@ -43,11 +45,19 @@ public record ArchiveList(SortedMap<String, Entry> byLocation, List<ReportedPoin
   /// @param pointTime that of the last stored point, by the clock of a member
   /// @param ageMax from this age of the point on, the archive is behind
   /// @param behind the keyspaces that are missing in the recent points
-  /// @param coverage an `ArchiveCoverage`, which only clients read
+  /// @param coverage an encoded [ArchiveCoverage]
   public record Entry(
       String location, Instant pointTime, Duration ageMax, List<String> behind, Bytes coverage) {
     public Entry {
       behind = List.copyOf(behind);
+    }
+
+    public ArchiveCoverage decodedCoverage() {
+      try {
+        return ArchiveCoverage.parseFrom(coverage.asBuffer());
+      } catch (InvalidProtocolBufferException e) {
+        throw new IllegalStateException("a member has encoded the coverage", e);
+      }
     }
 
     public Duration ageAt(Instant now) {

@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 
 /// The findings about archives. Pure.
 record ArchiveRules(ClusterView view) {
+  private static final String CHECK_ARCHIVER =
+      "check 'quorate archive run', or run 'quorate archive forget' if the archive is retired";
   private static final String SEE_LOG = "see the log of 'quorate archive run'";
 
   List<Finding> findings() {
@@ -20,11 +22,19 @@ record ArchiveRules(ClusterView view) {
   private Stream<Finding> findings(ArchiveList.Entry archive) {
     String subject = "the archive " + ControlCharacters.escape(archive.location());
     Duration age = archive.ageAt(view.now());
+    String problem = ControlCharacters.escape(archive.decodedCoverage().getProblem());
     if (age.compareTo(archive.ageMax()) > 0) {
       return Stream.of(
           ofCluster(
-              "%s has got no restore point for %s".formatted(subject, text(age)),
-              "check 'quorate archive run', or run 'quorate archive forget' if the archive is retired"));
+              "%s has got no restore point for %s%s"
+                  .formatted(
+                      subject,
+                      text(age),
+                      problem.isEmpty() ? "" : "; the last failure: " + problem),
+              CHECK_ARCHIVER));
+    }
+    if (!problem.isEmpty()) {
+      return Stream.of(ofCluster(subject + " fails: " + problem, CHECK_ARCHIVER));
     }
     if (archive.behind().contains(ArchiveList.ALL_KEYSPACES)) {
       return Stream.of(

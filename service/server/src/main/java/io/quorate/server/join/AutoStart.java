@@ -123,6 +123,7 @@ public record AutoStart(ServerOptions options, Optional<LocalMember> member) {
   private static void restore(Path file, ServerOptions options) {
     LOG.info("restoring {}", file);
     try (EtcdBackup backup = EtcdBackup.open(file)) {
+      backup.doubts().forEach(doubt -> LOG.warn("{}", doubt));
       Restore.Result result =
           new Restore(backup, options, options.bump().count(), _ -> {})
               .runBeside(String.valueOf(file.getFileName()));

@@ -2,6 +2,7 @@ package io.quorate.server.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.archive.ArchiveCoverage;
 import io.quorate.bytes.Bytes;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
@@ -162,6 +163,16 @@ class DiagnosisTest {
         new ArchiveList.Entry(
             "s3://b", NOW.minus(age), Duration.ofMinutes(1), List.of(behind), Bytes.EMPTY);
     archives = new ArchiveList(new TreeMap<>(Map.of(entry.location(), entry)), List.of());
+  }
+
+  @Test
+  void the_failure_of_an_archiver_is_a_finding_at_once() {
+    byte[] coverage = ArchiveCoverage.newBuilder().setProblem("no\nspace").build().toByteArray();
+    var entry =
+        new ArchiveList.Entry(
+            "s3://b", NOW, Duration.ofMinutes(1), List.of(), Bytes.wrap(coverage));
+    archives = new ArchiveList(new TreeMap<>(Map.of(entry.location(), entry)), List.of());
+    assertThat(findings()).singleElement().asString().contains("s3://b fails: no").hasLineCount(1);
   }
 
   @Test

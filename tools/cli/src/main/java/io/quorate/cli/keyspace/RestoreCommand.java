@@ -15,6 +15,7 @@ import io.quorate.cli.archive.TimelineFlag;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.server.backup.KeyspaceUpload;
+import io.quorate.testkit.CheckFailedException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -90,6 +91,12 @@ final class RestoreCommand extends ClusterCommand {
       description = "Ignore the revisions that NAME has had: only if no client remembers them.")
   private boolean reusesRevisions;
 
+  @Option(
+      names = "--allow-doubtful",
+      description =
+          "Let --replace take a copy that may lack keys: one that a release before 0.7 has made above revision 2^31.")
+  private boolean allowsDoubtful;
+
   @Mixin private PointFlags point = new PointFlags();
   @Mixin private ArchiveFlags archive = new ArchiveFlags();
   @Mixin private TimelineFlag timeline = new TimelineFlag();
@@ -160,6 +167,7 @@ final class RestoreCommand extends ClusterCommand {
   private int restore(Path file, @Nullable ChosenPoint chosen) throws IOException {
     try (EtcdClient client = connectForLong()) {
       KeyspaceUpload upload = new KeyspaceUpload(client.keyspaceAdmin(), keyspace);
+      upload.reportDoubt(this::warnOfDoubt);
       if (reusesRevisions) {
         upload.reuseRevisions();
       }
@@ -179,6 +187,16 @@ final class RestoreCommand extends ClusterCommand {
                     : ""));
       }
     }
+  }
+
+  /// A warning would come too late for the data that `--replace` deletes.
+  private void warnOfDoubt(String doubt) {
+    if (replaces && !allowsDoubtful) {
+      throw new CheckFailedException(
+          doubt
+              + ". Nothing was changed: look at it under another name with --from, or add --allow-doubtful");
+    }
+    err().println("warning: " + doubt);
   }
 
   private KeyspaceUpload.Result send(KeyspaceUpload upload, Path file) throws IOException {
