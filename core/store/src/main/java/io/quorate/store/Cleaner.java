@@ -198,6 +198,9 @@ final class Cleaner {
     private boolean isFull;
     private Optional<Copy> copy = Optional.empty();
 
+    /// The complete files of the present replacement.
+    private final List<Segment> copies = new ArrayList<>();
+
     Cleaning(List<Segment> segments, KeyTreeView keys) {
       this.segments = segments;
       this.changes = new LogView(segments, segments.getLast().count(), null, log.cached(), files);
@@ -254,7 +257,7 @@ final class Cleaner {
       while (end < segments.size()
           && !staying.contains(segments.get(end))
           && (end == first || (!isFull && sum + needed[end] <= options.segmentBytes()))
-          && segments.get(first).admits(segments.get(end).lastPageRevision())) {
+          && (end == first || segments.get(first).admits(segments.get(end).lastPageRevision()))) {
         long bytes = segments.get(end).bytes();
         boolean isToReplace = needed[end] <= bytes / 2 || segments.get(end).isFileDamaged();
         if (!isToReplace && bytes > options.segmentBytes() / 4) {
@@ -287,20 +290,27 @@ final class Cleaner {
       return needed;
     }
 
-    /// Copies what is needed of some segments into one file.
+    /// Copies what is needed of some segments into one file. Their last page may reach beyond the
+    /// revisions that a file [admits][Segment#admits]; those changes begin another file.
     private List<Segment> copy(List<Segment> old) throws IOException {
       copy = Optional.empty();
+      copies.clear();
+      int abandoned = unfinished.size();
       for (Segment segment : old) {
         for (int i = 0; i < segment.count(); i++) {
           copy(segment, i);
         }
       }
-      if (copy.isEmpty()) {
-        return List.of();
+      finishCopy();
+      unfinished.subList(abandoned, unfinished.size()).clear();
+      return List.copyOf(copies);
+    }
+
+    private void finishCopy() throws IOException {
+      if (copy.isPresent()) {
+        copies.add(copy.get().finish());
+        copy = Optional.empty();
       }
-      Segment finished = copy.get().finish();
-      unfinished.removeLast();
-      return List.of(finished);
     }
 
     private void copy(Segment segment, int at) throws IOException {
@@ -343,6 +353,9 @@ final class Cleaner {
 
     /// The file that is being written. It is created for its first change.
     private Copy copyFrom(long revision) throws IOException {
+      if (copy.isPresent() && !copy.get().index.admits(revision)) {
+        finishCopy();
+      }
       if (copy.isEmpty()) {
         if (isFull) {
           throw new DiskFullException("there was no room before");

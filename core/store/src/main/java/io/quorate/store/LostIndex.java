@@ -129,9 +129,20 @@ final class LostIndex {
     last = null;
   }
 
+  /// A lost first page may be placed too early for the index of an earlier release, and then moves
+  /// up. No other page moves: those releases have also written files that span more revisions.
+  private long firstRevision() {
+    Entry first = entries.getFirst();
+    long admitted = entries.getLast().revision - PageIndex.REVISIONS_MAX;
+    boolean moves =
+        first.place.length() == LENGTH_OF_LOST
+            && first.revision < admitted
+            && admitted < entries.get(1).revision;
+    return moves ? admitted : first.revision;
+  }
+
   private PageIndex index() {
-    long first =
-        Math.max(entries.getFirst().revision, entries.getLast().revision - PageIndex.REVISIONS_MAX);
+    long first = firstRevision();
     PageIndex index = new PageIndex(first, entries.size());
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);

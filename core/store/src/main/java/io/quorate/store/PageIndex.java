@@ -58,6 +58,11 @@ final class PageIndex {
     return range;
   }
 
+  /// Whether all releases can find a page that begins at this revision.
+  boolean admits(long revision) {
+    return revision - firstRevision <= REVISIONS_MAX;
+  }
+
   void set(int at, long revision, int sub) {
     revisions[at] = revision;
     subs[at] = sub;

@@ -131,7 +131,7 @@ final class Segment {
 
   /// Whether a page can be added that begins at this revision.
   boolean admits(long revision) {
-    return revision - index.firstRevision <= PageIndex.REVISIONS_MAX;
+    return index.admits(revision);
   }
 
   void add(BufferedPage page, long revision, int sub) {
