@@ -28,6 +28,11 @@ public final class Changes {
     return compactRevision;
   }
 
+  /// Whether reading from revision `first` on may throw an [ExpiredViewException] by now.
+  public boolean isExpiredFrom(long first) {
+    return log.isExpiredFrom(first);
+  }
+
   /// Returns the changes from revision `first` on, in order.
   ///
   /// @throws IllegalArgumentException if some of them are lost

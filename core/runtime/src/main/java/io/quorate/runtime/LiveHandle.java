@@ -9,6 +9,7 @@ import io.quorate.protocol.NodeId;
 import io.quorate.runtime.port.Delays;
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.WriteStatistics;
+import io.quorate.wal.snapshot.PinnedFiles;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -70,6 +71,11 @@ record LiveHandle(NodeDriver driver, GroupHost groups) implements NodeHandle {
   @Override
   public WriteStatistics logWrites() {
     return driver.log.writes();
+  }
+
+  @Override
+  public PinnedFiles pinnedFiles() {
+    return driver.snapshots().pinned();
   }
 
   @Override

@@ -174,6 +174,7 @@ final class NodeDriver {
   private void checkMargin() {
     try {
       works.execute(() -> {
+        snapshots().freeSpace();
         margin.check();
         task.wakeUp();
       });

@@ -11,6 +11,7 @@ import io.quorate.protocol.NodeId;
 import io.quorate.runtime.port.Delays;
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.WriteStatistics;
+import io.quorate.wal.snapshot.PinnedFiles;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -72,6 +73,9 @@ public interface NodeHandle {
 
   /// The syncs of state files until now.
   WriteStatistics stateWrites();
+
+  /// The deleted files that readers keep open.
+  PinnedFiles pinnedFiles();
 
   /// The snapshots that were written until now.
   WriteStatistics snapshotWrites();

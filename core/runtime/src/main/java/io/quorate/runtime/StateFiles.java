@@ -86,6 +86,10 @@ public interface StateFiles {
   @API(status = API.Status.INTERNAL)
   default void beginWaitingWrites() {}
 
+  /// Has [StateMachine#runMaintenance] called soon. May be called by any thread.
+  @API(status = API.Status.INTERNAL)
+  default void requestMaintenance() {}
+
   /// Asserts that the caller runs on the node's thread.
   @API(status = API.Status.INTERNAL)
   default void requireNodeThread() {}

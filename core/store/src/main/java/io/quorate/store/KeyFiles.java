@@ -65,6 +65,7 @@ final class KeyFiles {
   /// fails.
   private volatile boolean isRequested;
 
+  private final AtomicLong expiredViews = new AtomicLong();
   private final AtomicBoolean isWriting = new AtomicBoolean();
   private volatile boolean hasFailed;
   private volatile boolean hasRetired;
@@ -181,7 +182,11 @@ final class KeyFiles {
       Checkpoint.Roots roots = checkpoint.write(writer, firstFile);
       writer.sync();
       checkpoint.durable();
-      Saved written = new Saved(retireBefore(roots.oldest(), writer.files), roots, revision);
+      Saved written =
+          new Saved(
+              retireBefore(roots.oldest(), writer.files, checkpoint.keys().number()),
+              roots,
+              revision);
       InvariantViolation.unless(
           written.files.getFirst().file().number() <= roots.oldest().number(),
           "file %d of the keys is released, although the snapshot needs it",
@@ -233,14 +238,29 @@ final class KeyFiles {
         : left.getFirst().file().number();
   }
 
-  private List<Durable> retireBefore(NodeFile oldest, List<Durable> files) {
+  /// @param view the number of the first view that does not need these files
+  private List<Durable> retireBefore(NodeFile oldest, List<Durable> files, long view) {
     while (files.getFirst().file() != oldest) {
       Durable retired = files.removeFirst();
       retired.file().retire();
+      retired.parts().forEach(part -> part.file().onReclaim(() -> expireViewsBefore(view)));
       retired.parts().forEach(part -> release(part.file()));
       hasRetired = true;
     }
     return List.copyOf(files);
+  }
+
+  /// A retired file must not be closed. A page that a command has copied during the snapshot may
+  /// refer to it until a later one, so commands may still read it. Its other readers end instead.
+  private void expireViewsBefore(long view) {
+    if (!isClosed && expiredViews.getAndAccumulate(view, Math::max) == 0) {
+      stateFiles.requestMaintenance();
+    }
+  }
+
+  /// The views with lower numbers have expired since the last call; 0 if none has.
+  long takeExpiredViews() {
+    return expiredViews.get() == 0 ? 0 : expiredViews.getAndSet(0);
   }
 
   /// Appends the pages of one snapshot.

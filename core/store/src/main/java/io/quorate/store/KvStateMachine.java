@@ -112,6 +112,9 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     ///   Readers that wait for them should try again
     default void onMaintained(KvStateMachine keys, boolean hasOutcomes) {}
 
+    /// The readers of views with lower numbers should end: they pin replaced files of the keys.
+    default void onViewsExpired(long before) {}
+
     /// The last byte of a view has been written. Called by any thread.
     ///
     /// @throws IOException to let the snapshot fail, as the simulator does
@@ -325,6 +328,10 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     boolean isMore = store.continueCompaction();
     readKeysToCompact();
     publish();
+    long expired = log.keyFiles().takeExpiredViews();
+    if (expired > 0) {
+      listener.onViewsExpired(expired);
+    }
     int outcomes = log.damageOutcomes();
     boolean hasOutcomes = outcomes != damageOutcomes;
     damageOutcomes = outcomes;

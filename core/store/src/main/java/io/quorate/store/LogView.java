@@ -106,6 +106,12 @@ record LogView(
   }
 
   @Override
+  public boolean isExpiredFrom(long first) {
+    return !isInOpenPage(first, 0)
+        && segments.stream().skip(segment(first, 0)).anyMatch(Segment::isReclaimed);
+  }
+
+  @Override
   public SortFile newSortFile() throws SortFile.UnusableException {
     return StoredSortFile.create(files);
   }

@@ -136,6 +136,11 @@ final class PageWriter {
       return new Written(places, Optional.of(stored), created);
     } catch (DiskFullException _) {
       return new Written(List.of(), Optional.empty(), created);
+    } catch (IOException e) {
+      if (before == null || !before.part().file().isReclaimed()) {
+        throw e;
+      }
+      return new Written(List.of(), Optional.empty(), created); // the log was closed meanwhile
     }
   }
 

@@ -2,10 +2,12 @@ package io.quorate.store;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.InvariantViolation;
+import io.quorate.kv.ExpiredViewException;
 import io.quorate.kv.LostValueException;
 import io.quorate.kv.UnavailableValueException;
 import io.quorate.kv.mvcc.ChangeLog.LoggedChange;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
+import io.quorate.wal.snapshot.ReclaimedFileException;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -86,9 +88,22 @@ final class Segment {
     for (int i = 0; i < stored.pages; i++) {
       segment.bytes += index.length(i);
     }
-    segment.stored = stored;
+    segment.setStored(stored);
     segment.isSealed = true;
     return segment;
+  }
+
+  /// Commands read only the segments of the present log, so a deleted file can be closed at once.
+  private void setStored(Stored now) {
+    StateFile file = now.part.file();
+    file.onReclaim(file::reclaim);
+    stored = now;
+  }
+
+  /// Whether the file was deleted, and taken from its readers.
+  boolean isReclaimed() {
+    Stored source = stored;
+    return source != null && source.part.file().isReclaimed();
   }
 
   long firstRevision() {
@@ -187,7 +202,7 @@ final class Segment {
     for (int i = 0; i < places.size(); i++) {
       index.place(first + i, places.get(i));
     }
-    stored = now;
+    setStored(now);
     isSealed = now.index != null;
     if (isSealed) {
       resize(count);
@@ -258,6 +273,7 @@ final class Segment {
   ///
   /// @throws LostValueException if it is damaged, and no other member has it
   /// @throws UnavailableValueException if it is damaged, and being repaired
+  /// @throws ExpiredViewException if the file [was reclaimed][#isReclaimed]
   /// @throws java.io.UncheckedIOException if the disk has failed, and this node stops
   Page page(int at) {
     Page page = inMemoryIfThere(at);
@@ -357,6 +373,8 @@ final class Segment {
     for (int i = 0; i < source.pages; i++) {
       try {
         var _ = index.isLost(i) ? Bytes.EMPTY : file.read(index.offset(i), index.length(i));
+      } catch (ReclaimedFileException _) {
+        return true;
       } catch (DamagedSnapshotException e) {
         var _ = damaged.found(file, i, e);
         arePagesIntact = false;
@@ -378,6 +396,8 @@ final class Segment {
         }
       }
       source.part.check(end, source.part.length());
+      return true;
+    } catch (ReclaimedFileException _) {
       return true;
     } catch (DamagedSnapshotException _) {
       return false;
@@ -403,6 +423,8 @@ final class Segment {
     damaged.requireIntact(file, at);
     try {
       return new Page(file.read(index.offset(at), index.length(at)));
+    } catch (ReclaimedFileException e) {
+      throw new ExpiredViewException(e);
     } catch (IOException e) {
       throw damaged.found(file, at, e);
     }

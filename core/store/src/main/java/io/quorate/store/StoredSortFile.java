@@ -5,6 +5,7 @@ import io.quorate.kv.mvcc.SortFile;
 import io.quorate.runtime.StateFiles;
 import io.quorate.wal.snapshot.ScratchFile;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,7 +56,9 @@ record StoredSortFile(ScratchFile file) implements SortFile {
   }
 
   private static UnusableException unusable(IOException e) {
-    LOG.warn("sorting a range without a temporary file, which is slow: {}", e.getMessage());
+    LOG.warn(
+        "sorting a range without a temporary file, which is slow: {}",
+        e instanceof ClosedChannelException ? "its space was reclaimed" : e.getMessage());
     return new UnusableException(e.toString());
   }
 }

@@ -185,6 +185,14 @@ final class TestFiles implements StateFiles {
     }
   }
 
+  /// Deletes the released files, and reclaims them as on a full disk.
+  void reclaimReleased() throws IOException {
+    for (StateFile file : released) {
+      store.deleteFile(file.name());
+    }
+    store.pinned().enforceBounds(0, () -> {});
+  }
+
   /// Does a part of the waiting work, or completes it.
   boolean proceed() {
     Runnable next = works.poll();

@@ -67,6 +67,11 @@ public interface ChangeLog {
     /// time of the view may be missing.
     Iterator<LoggedChange> from(long first);
 
+    /// Whether a file with changes from revision `first` on was taken from this view.
+    default boolean isExpiredFrom(long first) {
+      return false;
+    }
+
     /// Creates a temporary file beside those of the log.
     default SortFile newSortFile() throws SortFile.UnusableException {
       throw new SortFile.UnusableException("the log has no files");

@@ -15,6 +15,7 @@ import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -110,6 +111,15 @@ public final class GroupStateFiles implements StateFiles {
   @Override
   public void setDiskFull(boolean isFull) {
     disk.setFullFor(group, isFull);
+  }
+
+  @Override
+  public void requestMaintenance() {
+    try {
+      background(() -> true, _ -> {});
+    } catch (RejectedExecutionException _) {
+      // The node has stopped.
+    }
   }
 
   @Override

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// A [StateFile] is closed when the garbage collector finds that nobody refers to it, so that
 /// readers need no lock. On a server with little to do that may take hours. So this asks for a
 /// collection when the deleted files take much space, much of the free space, or many file
-/// descriptors.
+/// descriptors. Meanwhile it enforces the bounds of the [PinnedFiles].
 ///
 /// The launcher has such collections run beside the program (`-XX:+ExplicitGCInvokesConcurrent`).
 final class DeletedFiles {
@@ -26,6 +26,10 @@ final class DeletedFiles {
   /// A reader that takes long must not cause many collections.
   private static final long WAIT_MILLIS_MAX = 600_000;
 
+  /// Writers take much less than the reserve of the [PinnedFiles] in this time.
+  private static final long CHECK_MILLIS = 100;
+
+  private final PinnedFiles pinned = new PinnedFiles(System::nanoTime);
   private final Disk disk;
   private final ThreadFactory threads;
   private final AtomicBoolean isFreeing = new AtomicBoolean();
@@ -45,7 +49,7 @@ final class DeletedFiles {
   /// To be called when files were deleted, or when space is needed. Returns at once. If the system
   /// allows no more threads, the next call tries again.
   void free() {
-    if (takeMuch() && !isFreeing.getAndSet(true)) {
+    if ((takeMuch() || exceedBounds()) && !isFreeing.getAndSet(true)) {
       try {
         threads.newThread(this::collect).start();
       } catch (OutOfMemoryError _) {
@@ -59,6 +63,15 @@ final class DeletedFiles {
     return scratchBytes.addAndGet(bytes);
   }
 
+  PinnedFiles pinned() {
+    return pinned;
+  }
+
+  /// Deleted files take no space on a simulated disk.
+  private boolean exceedBounds() {
+    return disk.unfreedFiles() > 0 && pinned.exceedBounds(disk.usable());
+  }
+
   private boolean takeMuch() {
     long unfreed = disk.unfreed() + scratchBytes.get();
     return disk.unfreedFiles() >= FILES_MAX
@@ -67,13 +80,21 @@ final class DeletedFiles {
 
   private void collect() {
     try {
-      Thread.sleep(FIRST_WAIT_MILLIS);
       long wait = FIRST_WAIT_MILLIS;
-      while (takeMuch()) {
-        System.gc();
-        wait = Math.min(4 * wait, WAIT_MILLIS_MAX);
-        Thread.sleep(wait);
-      }
+      long waited = 0;
+      do {
+        if (exceedBounds()) {
+          pinned.enforceBounds(disk.usable(), System::gc);
+          wait = FIRST_WAIT_MILLIS; // the readers that have lost let go of their other files
+          waited = 0;
+        } else if (waited >= wait) {
+          System.gc();
+          wait = Math.min(4 * wait, WAIT_MILLIS_MAX);
+          waited = 0;
+        }
+        Thread.sleep(CHECK_MILLIS);
+        waited += CHECK_MILLIS;
+      } while (takeMuch() || exceedBounds());
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } finally {

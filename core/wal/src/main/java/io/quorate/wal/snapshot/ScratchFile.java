@@ -13,7 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /// also closed when nobody refers to it any more. One thread at a time may use it.
 ///
 /// All scratch files of a disk together take at most half of the space that is free beyond
-/// [#RESERVED_BYTES], so they do not make writes fail.
+/// [#RESERVED_BYTES], so they do not make writes fail. If writes need the space later, they are
+/// closed like other [PinnedFiles].
 public final class ScratchFile implements AutoCloseable {
   /// Each block follows its length and its checksum.
   public static final int HEADER_BYTES = 8;
@@ -23,16 +24,39 @@ public final class ScratchFile implements AutoCloseable {
   /// Space is claimed in such steps.
   private static final int CLAIM_BYTES = 1 << 20;
 
+  /// All scratch files count as the pinned files of this group.
+  private static final long GROUP = -1;
+
   private final Disk disk;
   private final DeletedFiles deleted;
   private final DiskFile file;
   private final String path;
   private final AtomicLong claimed = new AtomicLong();
   private final Cleaner.Cleanable closing;
+  private volatile boolean isClosed;
   private long length;
 
   /// Limits what a damaged length can allocate.
   private int longest;
+
+  private final PinnedFiles.Pin pin =
+      new PinnedFiles.Pin() {
+        @Override
+        public long group() {
+          return GROUP;
+        }
+
+        @Override
+        public long bytes() {
+          return isClosed ? 0 : claimed.get();
+        }
+
+        @Override
+        public void reclaim() {
+          // The owner may be claiming space, so its claim stays until it closes this object.
+          StateFile.close(file);
+        }
+      };
 
   private ScratchFile(Disk disk, DeletedFiles deleted, String name) throws IOException {
     this.disk = disk;
@@ -53,6 +77,8 @@ public final class ScratchFile implements AutoCloseable {
     ScratchFile scratch = new ScratchFile(disk, deleted, name);
     try {
       disk.delete(name);
+      deleted.pinned().opened(name, scratch.pin);
+      deleted.pinned().deleted(name);
       return scratch;
     } catch (IOException e) {
       scratch.close();
@@ -115,6 +141,7 @@ public final class ScratchFile implements AutoCloseable {
 
   @Override
   public void close() {
+    isClosed = true;
     closing.clean();
   }
 }

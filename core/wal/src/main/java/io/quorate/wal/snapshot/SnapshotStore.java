@@ -539,7 +539,9 @@ public final class SnapshotStore {
   /// @throws DiskFullException if there is no room
   public StateFile createFile(long group) throws IOException {
     deleted.free();
-    return createFile(group, newFileNumber());
+    StateFile file = createFile(group, newFileNumber());
+    pinned().opened(file.name(), file.pin);
+    return file;
   }
 
   StateFile createFile(long group, long number) throws IOException {
@@ -565,6 +567,7 @@ public final class SnapshotStore {
     for (FileReference file :
         blockFiles.header(snapshot.name(), snapshot.group(), snapshot.index()).files()) {
       opened.add(StateFile.open(disk, file));
+      pinned().opened(file.name(), opened.getLast().file().pin);
     }
     return opened;
   }
@@ -594,10 +597,21 @@ public final class SnapshotStore {
       for (String each : List.copyOf(undeleted)) {
         deleteIfPresent(disk, each);
         undeleted.remove(each);
+        pinned().deleted(each);
       }
     } catch (DiskFullException _) {
       // It does no harm.
     }
+    deleted.free();
+  }
+
+  /// The deleted files that readers keep open.
+  public PinnedFiles pinned() {
+    return deleted.pinned();
+  }
+
+  /// The disk is full: begins to free the space of deleted files.
+  public void freeSpace() {
     deleted.free();
   }
 

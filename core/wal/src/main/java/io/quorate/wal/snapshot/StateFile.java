@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /// A file that holds a part of a group's state besides its snapshots. It is only appended to.
 /// Snapshots name the files that they need ([Part]).
@@ -27,7 +28,8 @@ import org.apiguardian.api.API;
 /// if it is long, so damage is found when the page is read. A [Seal] binds the block to this file.
 ///
 /// Only the run of a node that has created a file appends to it. The file is closed when nobody
-/// refers to this object any more. If it is deleted before, its pages can still be read.
+/// refers to this object any more. If it is deleted before, its pages can still be read. Only the
+/// files of Quorate's key-value store can be taken from their readers.
 @API(status = STABLE)
 public final class StateFile {
   static final String SUFFIX = ".state";
@@ -145,6 +147,27 @@ public final class StateFile {
   /// What is durable after a failed sync is unknown, so nothing more is written.
   private boolean hasFailed;
 
+  private volatile @Nullable Runnable onReclaim;
+  private volatile boolean isReclaimed;
+
+  final PinnedFiles.Pin pin =
+      new PinnedFiles.Pin() {
+        @Override
+        public long group() {
+          return group;
+        }
+
+        @Override
+        public long bytes() {
+          return onReclaim == null || digests.isEmpty() ? 0 : digests.lastKey();
+        }
+
+        @Override
+        public void reclaim() {
+          Optional.ofNullable(onReclaim).ifPresent(Runnable::run);
+        }
+      };
+
   private StateFile(
       Disk disk,
       long group,
@@ -207,6 +230,35 @@ public final class StateFile {
   /// The name of the file.
   public String name() {
     return name(group, number);
+  }
+
+  // ---- reclaiming
+
+  /// Subjects the file to the bounds of the [PinnedFiles] once it is deleted.
+  ///
+  /// @param action calls [#reclaim], or makes the readers let go of the file. Runs on any thread
+  @API(status = INTERNAL)
+  public void onReclaim(Runnable action) {
+    onReclaim = action;
+  }
+
+  /// Closes a deleted file. Reads throw a [ReclaimedFileException], also those under way.
+  @API(status = INTERNAL)
+  public void reclaim() {
+    isReclaimed = true;
+    close(file);
+  }
+
+  @API(status = INTERNAL)
+  public boolean isReclaimed() {
+    return isReclaimed;
+  }
+
+  /// To be called after a read. Closing truncates the file, which must not look like damage.
+  private void requireNotReclaimed() throws ReclaimedFileException {
+    if (isReclaimed) {
+      throw new ReclaimedFileException(path);
+    }
   }
 
   // ---- writing
@@ -406,7 +458,12 @@ public final class StateFile {
           }
         }
       }
-      return BlockFiles.read(file, path, offset, length);
+      ByteBuffer read = BlockFiles.read(file, path, offset, length);
+      requireNotReclaimed();
+      return read;
+    } catch (IOException e) {
+      requireNotReclaimed();
+      throw e;
     } finally {
       Reference.reachabilityFence(this); // the file must not be closed meanwhile
     }

@@ -4,6 +4,7 @@ import com.google.common.collect.AbstractIterator;
 import io.grpc.Status;
 import io.quorate.kv.Change;
 import io.quorate.kv.Changes;
+import io.quorate.kv.ExpiredViewException;
 import io.quorate.kv.KeyValue;
 import java.util.Collections;
 import java.util.Iterator;
@@ -19,6 +20,9 @@ final class ChangesBetween extends AbstractIterator<KeyValue> {
   /// The revision with which [#changes] end.
   private long reached;
 
+  /// Whether the newest state lacks some of [#changes].
+  private boolean isCompacted;
+
   /// @param states the oldest first
   ChangesBetween(List<Changes> states, long after, long last) {
     this.states = states;
@@ -28,11 +32,26 @@ final class ChangesBetween extends AbstractIterator<KeyValue> {
 
   @Override
   protected @Nullable KeyValue computeNext() {
+    try {
+      return read();
+    } catch (ExpiredViewException e) {
+      if (!isCompacted) {
+        throw e; // the next call may find the changes in the files that have replaced these
+      }
+      throw Status.OUT_OF_RANGE
+          .withDescription(
+              "quorate: the changes are compacted, and this member has reclaimed their disk space")
+          .asRuntimeException();
+    }
+  }
+
+  private @Nullable KeyValue read() {
     while (!changes.hasNext()) {
       if (reached >= last) {
         return endOfData();
       }
       Changes state = stateAfter(reached);
+      isCompacted = reached < states.getLast().compactRevision();
       changes = state.from(reached + 1);
       reached = state.revision();
     }

@@ -10,12 +10,16 @@ import io.quorate.transaction.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// What a replica keeps for one archive between two calls: the states before recent compactions,
 /// and a reservation that holds transactions. If either is lost, the archive gets a gap or the
 /// archiver tries again. Used on the node's thread.
 final class FollowedReplica {
-  /// A state keeps a page in memory, and the files that were replaced since.
+  private static final Logger LOG = LoggerFactory.getLogger(FollowedReplica.class);
+
+  /// A state keeps a page in memory. The node bounds the replaced files that it pins.
   private static final int STATES_MAX = 64;
 
   private static final Duration KEEP_MAX = Duration.ofMinutes(10);
@@ -50,7 +54,14 @@ final class FollowedReplica {
     long keepMillis =
         Math.min(Integer.toUnsignedLong(request.getKeepMillis()), KEEP_MAX.toMillis());
     expiresAt = scheduler.nanoTime() + Duration.ofMillis(keepMillis).toNanos();
-    var _ = reader.after(request.getArchivedRevision());
+    if (!reader.keepAfter(request.getArchivedRevision())) {
+      LOG.warn(
+          "keyspace {}: reclaimed the disk space of compacted changes that the archive {} has not"
+              + " stored since revision {}. The archive gets a gap; see the archiver's log",
+          keyspace.entry().name(),
+          request.getArchive(),
+          request.getArchivedRevision());
+    }
     KeyspacePosition.Builder position =
         KeyspacePosition.newBuilder()
             .setRevision(store.revision())

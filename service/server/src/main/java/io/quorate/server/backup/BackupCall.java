@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.api.etcd.SnapshotRequest;
 import io.quorate.api.etcd.SnapshotResponse;
+import io.quorate.kv.ExpiredViewException;
 import io.quorate.kv.KvError;
 import io.quorate.kv.LostValueException;
 import io.quorate.kv.UnavailableValueException;
@@ -16,6 +17,7 @@ import io.quorate.server.rpc.Answers;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.ReadEndedException;
 import io.quorate.server.rpc.Requests;
+import io.quorate.wal.snapshot.PinnedFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -41,12 +43,20 @@ final class BackupCall implements Requests<SnapshotRequest>, KeyspaceBackup.Clie
   private static final Status STALLED =
       Status.ABORTED.withDescription("quorate: the client has stopped reading the backup");
 
+  private static final Status OVERDUE =
+      Status.ABORTED.withDescription(
+          "quorate: the client has not read the backup within %d hours; use a faster connection"
+              .formatted(PinnedFiles.AGE_MAX.toHours()));
+
+  private static final long CHECK_NANOS = Duration.ofMillis(100).toNanos();
+
   private final String name;
   private final Keyspace keyspace;
   private final KeyspaceBackup backup;
   private final Answers<SnapshotResponse> client;
   private final Duration stallTimeout;
   private final CallScope scope;
+  private long spaceCheckedAt = System.nanoTime();
   private boolean hasBegun;
 
   /// The client does not want more.
@@ -122,21 +132,35 @@ final class BackupCall implements Requests<SnapshotRequest>, KeyspaceBackup.Clie
     }
   }
 
-  private synchronized void awaitReady() {
-    requireWanted();
+  /// The file takes space until it is sent, so a slow client loses it when writers need the space.
+  private void awaitReady(long writtenAt) throws IOException {
     long begun = System.nanoTime();
-    while (!client.isReady()) {
-      long left = stallTimeout.toNanos() - (System.nanoTime() - begun);
-      if (left <= 0) {
+    do {
+      long now = System.nanoTime();
+      if (now - begun > stallTimeout.toNanos()) {
         throw STALLED.asRuntimeException();
       }
+      if (now - writtenAt > PinnedFiles.AGE_MAX.toNanos()) {
+        throw OVERDUE.asRuntimeException();
+      }
+      if (now - spaceCheckedAt >= CHECK_NANOS) {
+        spaceCheckedAt = now;
+        backup.requireSpace();
+      }
+    } while (!becomesReady());
+  }
+
+  private synchronized boolean becomesReady() {
+    requireWanted();
+    if (!client.isReady()) {
       try {
-        TimeUnit.NANOSECONDS.timedWait(this, left);
+        TimeUnit.NANOSECONDS.timedWait(this, CHECK_NANOS);
       } catch (InterruptedException e) {
         throw new IllegalStateException("the thread of a backup is never interrupted", e);
       }
       requireWanted();
     }
+    return client.isReady();
   }
 
   private void answer() {
@@ -145,7 +169,7 @@ final class BackupCall implements Requests<SnapshotRequest>, KeyspaceBackup.Clie
       backup.read(name, keyspace, this, this::send);
     } catch (StatusRuntimeException e) {
       status = e.getStatus();
-    } catch (ReadEndedException _) {
+    } catch (ReadEndedException | ExpiredViewException _) {
       status = Errors.READ_ENDED;
     } catch (LostValueException _) {
       status = Errors.of(KvError.VALUE_LOST); // the log has named the file
@@ -167,10 +191,11 @@ final class BackupCall implements Requests<SnapshotRequest>, KeyspaceBackup.Clie
 
   /// As in etcd, the SHA-256 at the end of the file has a message of its own.
   private void send(FileChannel file) throws IOException {
+    long writtenAt = System.nanoTime();
     long size = file.size();
     long content = size - HASH_BYTES;
     for (long at = 0; at < size; ) {
-      awaitReady();
+      awaitReady(writtenAt);
       long end = at < content ? Math.min(content, at + CHUNK_BYTES) : size;
       ByteBuffer chunk = ByteBuffer.allocate((int) (end - at));
       while (chunk.hasRemaining() && file.read(chunk) >= 0) {}

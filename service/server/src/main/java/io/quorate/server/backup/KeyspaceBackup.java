@@ -44,8 +44,9 @@ public final class KeyspaceBackup {
   /// Clients may read slowly, and meanwhile their files take space.
   private static final int FILES_MAX = 8;
 
-  /// So much of the disk stays free for the server's own data.
-  private static final long RESERVED_BYTES = 128 << 20;
+  /// So much of the disk stays free for the server's own data. It is more than the margin at which
+  /// writes are refused, so a backup fails first.
+  private static final long RESERVED_BYTES = 160 << 20;
 
   /// After so many bytes it is checked whether there is still space, and somebody wants the file.
   private static final int CHECKED_BYTES = 1 << 20;
@@ -294,7 +295,7 @@ public final class KeyspaceBackup {
     }
   }
 
-  private void requireSpace() throws IOException {
+  void requireSpace() throws IOException {
     long free = Files.getFileStore(folder).getUsableSpace();
     if (free < RESERVED_BYTES) {
       throw Status.RESOURCE_EXHAUSTED

@@ -121,6 +121,11 @@ final class LocalKeys implements KvStateMachine.Listener {
   }
 
   @Override
+  public void onViewsExpired(long before) {
+    views.endBefore(before);
+  }
+
+  @Override
   public void onLoading() {
     views.endAll();
   }

@@ -125,6 +125,11 @@ public final class OpenViews {
     reads.remove(read);
   }
 
+  /// Ends the reads of views with lower numbers, because they pin replaced files.
+  synchronized void endBefore(long view) {
+    reads.stream().filter(read -> read.number() < view).forEach(LongRead::end);
+  }
+
   /// Ends all reads, because their memory is needed for another state. From any thread.
   synchronized void endAll() {
     reads.forEach(LongRead::end);

@@ -40,6 +40,14 @@ public final class StorageMetrics implements MetricSource {
         diskBytes.getAsLong(),
         "Disk space of the node's log and snapshots, for all keyspaces together.");
     text.gauge(
+        "quorate_disk_pinned_bytes",
+        node.pinnedFiles().bytes(),
+        "Disk space of deleted files that readers may still need.");
+    text.counter(
+        "quorate_disk_reclaimed_bytes_total",
+        node.pinnedFiles().reclaimedBytes(),
+        "Disk space of pinned files that were taken from their readers.");
+    text.gauge(
         "quorate_log_full",
         node.logIsFull() ? 1 : 0,
         "1 if the disk is full and this node refuses writes, else 0.");

@@ -33,8 +33,8 @@ public final class Errors {
 
   public static final Status READ_ENDED =
       Status.UNAVAILABLE.withDescription(
-          "quorate: this member had no memory for a read that takes so long while keys change; try"
-              + " again");
+          "quorate: this member had no memory or disk space for a read that takes so long while"
+              + " keys change; try again");
 
   public static final Status WRITTEN_BUT_ANSWER_TOO_LARGE =
       Status.RESOURCE_EXHAUSTED.withDescription(

@@ -1,5 +1,6 @@
 package io.quorate.server.rpc;
 
+import io.quorate.kv.ExpiredViewException;
 import io.quorate.kv.KvError;
 import io.quorate.kv.LostValueException;
 import io.quorate.kv.ReadCancelledException;
@@ -53,7 +54,7 @@ public final class ReplyTask implements ClientTask {
       task.run();
     } catch (ReadCancelledException _) {
       drop(); // the client has cancelled the call
-    } catch (ReadEndedException _) {
+    } catch (ReadEndedException | ExpiredViewException _) {
       reply.fail(Errors.READ_ENDED);
     } catch (LostValueException _) {
       reply.fail(Errors.of(KvError.VALUE_LOST)); // the log has named the file

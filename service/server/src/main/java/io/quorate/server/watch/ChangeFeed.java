@@ -98,6 +98,9 @@ public final class ChangeFeed {
   public static final class Reader {
     private Period period;
 
+    /// The revision after which [#keepAfter] has found changes expired.
+    private long lostAfter = -1;
+
     private Reader(Period period) {
       this.period = period;
     }
@@ -116,6 +119,31 @@ public final class ChangeFeed {
       for (int left = states().size(); left > periods; left--) {
         period = Objects.requireNonNull(period.next);
       }
+    }
+
+    /// Keeps the periods for a client that has everything up to `revision`. If the next changes
+    /// have expired, the later ones are of no use to it. They are not kept until it names another
+    /// revision, or they would displace the files of other readers.
+    ///
+    /// @return false if the changes have expired since the last call
+    public boolean keepAfter(long revision) {
+      var _ = after(revision);
+      boolean hasExpired = revision != lostAfter && isExpiredAfter(revision);
+      if (hasExpired || revision == lostAfter) {
+        lostAfter = revision;
+        keepLast(1);
+      }
+      return !hasExpired;
+    }
+
+    /// The last state is left out: it is renewed when its files are replaced.
+    private boolean isExpiredAfter(long revision) {
+      for (Period each = period, next = each.next; next != null; each = next, next = each.next) {
+        if (next.latest.compactRevision() > revision) {
+          return each.latest.isExpiredFrom(revision + 1);
+        }
+      }
+      return false;
     }
 
     /// Returns the state to deliver next to someone who has everything up to `revision`.

@@ -65,6 +65,16 @@ class OpenViewsTest {
   }
 
   @Test
+  void only_the_reads_of_expired_views_end() {
+    LongRead old = begin();
+    apply(1);
+    LongRead recent = begin();
+    reads.endBefore(recent.number());
+    recent.requireView();
+    assertThatThrownBy(old::view).isInstanceOf(ReadEndedException.class);
+  }
+
+  @Test
   void one_read_goes_on_however_much_changes() {
     LongRead read = begin();
     long revision = read.view().revision();

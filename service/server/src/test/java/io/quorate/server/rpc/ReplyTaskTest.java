@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.grpc.Status.Code;
+import io.quorate.kv.ExpiredViewException;
 import io.quorate.kv.LostValueException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,6 +14,10 @@ import org.junit.jupiter.api.Test;
 
 class ReplyTaskTest {
   private static Code codeAfter(RuntimeException failure) {
+    return statusAfter(failure).getCode();
+  }
+
+  private static Status statusAfter(RuntimeException failure) {
     List<Status> failures = new ArrayList<>();
     Reply<String> reply =
         new Reply<>() {
@@ -33,7 +38,13 @@ class ReplyTaskTest {
             })
         .run();
     assertThat(failures).hasSize(1);
-    return failures.getFirst().getCode();
+    return failures.getFirst();
+  }
+
+  @Test
+  void an_expired_view_is_not_reported_as_damage() {
+    assertThat(statusAfter(new ExpiredViewException(new IOException())))
+        .isSameAs(Errors.READ_ENDED);
   }
 
   @Test
