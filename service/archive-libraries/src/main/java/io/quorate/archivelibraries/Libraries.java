@@ -17,7 +17,7 @@ public final class Libraries implements ArchiveLibraries {
     // The SDK finds its own parts, such as the client for workload credentials, through this
     // loader.
     Thread.currentThread().setContextClassLoader(Libraries.class.getClassLoader());
-    return S3Store.open(bucket, prefix, endpoint);
+    return S3Store.open(bucket, prefix, endpoint, new AwsSettings(System.getenv()));
   }
 
   @Override

@@ -12,18 +12,21 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.regex.Pattern;
+import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.InstanceProfileRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
-import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /// Objects in a bucket of S3, or of a store with its API. The SDK repeats a request after a
 /// temporary failure, also one whose response breaks off.
@@ -39,56 +42,84 @@ final class S3Store implements ObjectStore {
   /// The limit of silence does not apply while a request is being sent.
   private static final Duration ATTEMPT_MAX = Duration.ofMinutes(5);
 
+  private static final int FORBIDDEN = 403;
   private static final int PRECONDITION_FAILED = 412;
   private static final int RANGE_NOT_SATISFIABLE = 416;
 
-  /// A wrong region, bucket or request, and refused credentials.
-  private static final Set<Integer> PERMANENT = Set.of(301, 400, 401, 403, 404, 405, 501);
-
-  /// Codes with these statuses that pass.
-  private static final Set<String> TEMPORARY =
-      Set.of("RequestTimeout", "ExpiredToken", "IncompleteBody");
+  /// Amazon reserves these endings for directory buckets and their access points.
+  private static final Pattern DIRECTORY_BUCKET = Pattern.compile(".*--xa?-s3");
 
   private final S3Client client;
+  private final CredentialSource credentials;
+  private final Region region;
   private final String bucket;
   private final String prefix;
 
-  private S3Store(S3Client client, String bucket, String prefix) {
+  private S3Store(
+      S3Client client, CredentialSource credentials, Region region, String bucket, String prefix) {
     this.client = client;
+    this.credentials = credentials;
+    this.region = region;
     this.bucket = bucket;
     this.prefix = prefix;
   }
 
-  static S3Store open(String bucket, String prefix, Optional<URI> endpoint) throws IOException {
+  static S3Store open(String bucket, String prefix, Optional<URI> endpoint, AwsSettings settings)
+      throws IOException {
+    if (DIRECTORY_BUCKET.matcher(bucket).matches()) {
+      throw new StoreRefusedException(
+          "%s is a directory bucket, which does not list objects in the order of their names; use a general purpose bucket"
+              .formatted(bucket));
+    }
+    Optional<Region> chosen = settings.region().or(() -> endpoint.map(_ -> Region.US_EAST_1));
+    Region region = chosen.isPresent() ? chosen.get() : regionOfMachine(bucket);
+    try {
+      SdkHttpClient http = http(settings);
+      CredentialSource credentials = CredentialSource.choose(settings, region, http);
+      S3ClientBuilder builder =
+          S3Client.builder()
+              .httpClient(http)
+              .region(region)
+              .credentialsProvider(credentials)
+              .overrideConfiguration(calls -> calls.apiCallAttemptTimeout(ATTEMPT_MAX))
+              // Many other stores refuse the SDK's default checksums, so uploads have Content-MD5.
+              .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+              .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+              .serviceConfiguration(s3 ->
+                  s3.pathStyleAccessEnabled(endpoint.isPresent())
+                      .chunkedEncodingEnabled(endpoint.isEmpty()));
+      endpoint.ifPresent(builder::endpointOverride);
+      return new S3Store(builder.build(), credentials, region, bucket, prefix);
+    } catch (SdkClientException | IllegalArgumentException | IllegalStateException e) {
+      throw new StoreRefusedException("cannot use bucket %s: %s".formatted(bucket, e.getMessage()));
+    }
+  }
+
+  private static Region regionOfMachine(String bucket) throws StoreRefusedException {
+    try {
+      return new InstanceProfileRegionProvider().getRegion();
+    } catch (SdkClientException _) {
+      throw new StoreRefusedException(
+          "the region of bucket %s is not known; set AWS_REGION, or --s3-endpoint"
+              .formatted(bucket));
+    }
+  }
+
+  /// It need not be closed, because the JDK owns the connections.
+  private static SdkHttpClient http(AwsSettings settings) {
     // The JDK keeps five idle connections, and a restore uses more at a time.
     if (System.getProperty("http.maxConnections") == null) {
       System.setProperty("http.maxConnections", "32");
     }
-    S3ClientBuilder builder =
-        S3Client.builder()
-            .httpClientBuilder(
-                UrlConnectionHttpClient.builder()
-                    .connectionTimeout(CONNECT_TIMEOUT)
-                    .socketTimeout(SILENCE_MAX))
-            .overrideConfiguration(calls -> calls.apiCallAttemptTimeout(ATTEMPT_MAX))
-            // Many other stores refuse the SDK's default checksums. Each block has its own.
-            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
-    if (endpoint.isPresent()) {
-      builder
-          .endpointOverride(endpoint.get())
-          .serviceConfiguration(s3 -> s3.pathStyleAccessEnabled(true).chunkedEncodingEnabled(false))
-          .region(Region.of(System.getenv().getOrDefault("AWS_REGION", "us-east-1")));
-    }
-    try {
-      return new S3Store(builder.build(), bucket, prefix);
-    } catch (SdkClientException e) {
-      throw new StoreRefusedException(
-          String.valueOf(e.getMessage()).contains("region")
-              ? "the region of bucket %s is not known; set AWS_REGION, or --s3-endpoint"
-                  .formatted(bucket)
-              : "cannot use bucket %s: %s".formatted(bucket, e.getMessage()));
-    }
+    UrlConnectionHttpClient.Builder http =
+        UrlConnectionHttpClient.builder()
+            .connectionTimeout(CONNECT_TIMEOUT)
+            .socketTimeout(SILENCE_MAX);
+    settings
+        .caBundle()
+        .ifPresent(
+            file -> http.tlsTrustManagersProvider(() -> new TrustManager[] {new CaBundle(file)}));
+    return http.build();
   }
 
   @Override
@@ -105,14 +136,16 @@ final class S3Store implements ObjectStore {
     long length = content.size();
     try {
       if (length <= PART_BYTES) {
+        String md5 = md5(content, 0, length);
         client.putObject(
-            put -> put.bucket(bucket).key(keyOf(name)).ifNoneMatch("*"), body(content, 0, length));
+            put -> put.bucket(bucket).key(keyOf(name)).ifNoneMatch("*").contentMD5(md5),
+            body(content, 0, length));
       } else {
         createInParts(keyOf(name), content, length);
       }
       return true;
     } catch (SdkException | UncheckedIOException e) {
-      if (e instanceof S3Exception refusal && refusal.statusCode() == PRECONDITION_FAILED) {
+      if (new SdkFailure(e).status() == PRECONDITION_FAILED) {
         return false;
       }
       throw failure("write", name, e);
@@ -127,11 +160,18 @@ final class S3Store implements ObjectStore {
       List<CompletedPart> parts = new ArrayList<>();
       for (long offset = 0; offset < length; offset += partBytes) {
         int number = parts.size() + 1;
+        long count = Math.min(partBytes, length - offset);
+        String md5 = md5(content, offset, count);
         String tag =
             client
                 .uploadPart(
-                    part -> part.bucket(bucket).key(key).uploadId(upload).partNumber(number),
-                    body(content, offset, Math.min(partBytes, length - offset)))
+                    part ->
+                        part.bucket(bucket)
+                            .key(key)
+                            .uploadId(upload)
+                            .partNumber(number)
+                            .contentMD5(md5),
+                    body(content, offset, count))
                 .eTag();
         parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
       }
@@ -145,10 +185,19 @@ final class S3Store implements ObjectStore {
     } catch (RuntimeException e) {
       try {
         client.abortMultipartUpload(abort -> abort.bucket(bucket).key(key).uploadId(upload));
-      } catch (SdkException left) {
+      } catch (SdkException | UncheckedIOException left) {
         e.addSuppressed(left);
       }
       throw e;
+    }
+  }
+
+  /// A bucket with Object Lock refuses an object or a part that comes without a checksum.
+  private static String md5(FileChannel content, long offset, long length) {
+    try {
+      return Md5Utils.md5AsBase64(new FilePart(content, offset, length));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -166,10 +215,10 @@ final class S3Store implements ObjectStore {
               .getObjectAsBytes(get -> get.bucket(bucket).key(keyOf(name)).range(range))
               .asByteArrayUnsafe());
     } catch (SdkException | UncheckedIOException e) {
-      if (e instanceof S3Exception refusal && refusal.statusCode() == RANGE_NOT_SATISFIABLE) {
+      if (new SdkFailure(e).status() == RANGE_NOT_SATISFIABLE) {
         return Bytes.EMPTY;
       }
-      throw codeOf(e).equals("NoSuchKey")
+      throw new SdkFailure(e).code().equals("NoSuchKey")
           ? new NoSuchFileException(name)
           : failure("read", name, e);
     }
@@ -198,40 +247,40 @@ final class S3Store implements ObjectStore {
     try {
       client.deleteObject(delete -> delete.bucket(bucket).key(keyOf(name)));
     } catch (SdkException | UncheckedIOException e) {
-      if (!codeOf(e).equals("NoSuchKey")) {
+      if (!new SdkFailure(e).code().equals("NoSuchKey")) {
         throw failure("delete", name, e);
       }
     }
   }
 
-  private static String codeOf(RuntimeException failure) {
-    return failure instanceof S3Exception refusal && refusal.awsErrorDetails() != null
-        ? String.valueOf(refusal.awsErrorDetails().errorCode())
-        : "";
+  private IOException failure(String verb, String name, RuntimeException cause) {
+    SdkFailure failure = new SdkFailure(cause);
+    String message =
+        "cannot %s %s/%s: %s%s"
+            .formatted(verb, location(), name, failure.reason(), advice(failure));
+    return failure.isPermanent()
+        ? new StoreRefusedException(message)
+        : new IOException(message, cause);
   }
 
-  private IOException failure(String verb, String name, RuntimeException cause) {
-    String action = "cannot %s %s/%s: ".formatted(verb, location(), name);
-    if (cause instanceof S3Exception refusal && refusal.awsErrorDetails() != null) {
-      String message =
-          "%s%s (%s, status %d)"
-              .formatted(
-                  action,
-                  refusal.awsErrorDetails().errorMessage(),
-                  codeOf(cause),
-                  refusal.statusCode());
-      return PERMANENT.contains(refusal.statusCode()) && !TEMPORARY.contains(codeOf(cause))
-          ? new StoreRefusedException(message)
-          : new IOException(message, cause);
+  private String advice(SdkFailure failure) {
+    if (failure.isFull()) {
+      return "; the store is full, so give it more space or shorten the retention";
     }
-    String reason = String.valueOf(cause.getMessage());
-    if (reason.startsWith("Unable to load credentials")) {
-      return new StoreRefusedException(
-          action
-              + "no credentials were found; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the process a role");
+    if (failure.mayBeFull()) {
+      return "; check the quota of the bucket, the permissions, and whether the endpoint needs https://";
     }
-    return new IOException(
-        action + reason.replaceFirst(" \\(SDK Attempt Count: \\d+\\)", ""), cause);
+    if (failure.code().equals("InvalidObjectState")) {
+      return "; bring the object back from its cold storage class, and keep the archive out of such classes";
+    }
+    if (failure.status() == FORBIDDEN || failure.code().contains("Token")) {
+      return "; the credentials are from " + credentials.name();
+    }
+    return failure
+        .regionOfBucket()
+        .filter(actual -> !actual.equals(region.id()))
+        .map(actual -> "; the bucket is not in %s, so set AWS_REGION=%s".formatted(region, actual))
+        .orElse("");
   }
 
   @Override

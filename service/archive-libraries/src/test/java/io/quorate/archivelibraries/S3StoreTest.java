@@ -21,6 +21,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /// A real MinIO, and a server that fails as S3's documentation says that it may.
 @SystemTest
@@ -39,8 +41,6 @@ class S3StoreTest {
 
   @BeforeAll
   static void start() throws Exception {
-    System.setProperty("aws.accessKeyId", Minio.USER);
-    System.setProperty("aws.secretAccessKey", Minio.PASSWORD);
     System.setProperty("aws.disableEc2Metadata", "true");
     minio = new Minio(folder);
   }
@@ -50,8 +50,12 @@ class S3StoreTest {
     minio.close();
   }
 
+  private static AwsSettings settings() throws IOException {
+    return new AwsSettings(Minio.CLIENT_VARIABLES);
+  }
+
   private static S3Store open(String prefix) throws IOException {
-    return S3Store.open(Minio.BUCKET, prefix, Optional.of(minio.endpoint()));
+    return S3Store.open(Minio.BUCKET, prefix, Optional.of(minio.endpoint()), settings());
   }
 
   private static boolean create(ObjectStore store, String name, Bytes content) throws IOException {
@@ -106,10 +110,43 @@ class S3StoreTest {
 
   @Test
   void a_missing_bucket_is_not_taken_for_a_missing_object() throws IOException {
-    try (S3Store store = S3Store.open("absent", "", Optional.of(minio.endpoint()))) {
+    try (S3Store store = S3Store.open("absent", "", Optional.of(minio.endpoint()), settings())) {
       assertThatThrownBy(() -> store.read("a/b", 0, 1))
           .isInstanceOf(StoreRefusedException.class)
           .hasMessageContainingAll("s3://absent/a/b", "NoSuchBucket");
+    }
+  }
+
+  @Test
+  void minio_passes_the_probe() throws IOException {
+    try (S3Store store = open("probed")) {
+      StoreProbe.check(store, 1);
+    }
+  }
+
+  @Test
+  void a_refusal_before_the_body_of_an_upload_keeps_its_status() throws IOException {
+    Bytes content = Bytes.wrap(new byte[4 << 20]);
+    try (S3Store store = open("early")) {
+      assertThat(create(store, "a/b", content)).isTrue();
+      assertThat(create(store, "a/b", content)).isFalse();
+    }
+    AwsSettings wrong =
+        new AwsSettings(Map.of("AWS_ACCESS_KEY_ID", "nobody", "AWS_SECRET_ACCESS_KEY", "wrong"));
+    try (S3Store store = S3Store.open(Minio.BUCKET, "", Optional.of(minio.endpoint()), wrong)) {
+      assertThatThrownBy(() -> create(store, "a/b", content))
+          .isExactlyInstanceOf(IOException.class)
+          .hasMessageContaining("status 403");
+    }
+  }
+
+  @Test
+  void an_endpoint_without_tls_is_named() throws IOException {
+    URI endpoint = URI.create("https://" + minio.endpoint().getAuthority());
+    try (S3Store store = S3Store.open(Minio.BUCKET, "", Optional.of(endpoint), settings())) {
+      assertThatThrownBy(() -> store.list("a", 1))
+          .isInstanceOf(StoreRefusedException.class)
+          .hasMessageContaining("does not speak TLS");
     }
   }
 
@@ -134,7 +171,7 @@ class S3StoreTest {
         });
     server.start();
     URI endpoint = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-    try (S3Store store = S3Store.open("bucket", "", Optional.of(endpoint))) {
+    try (S3Store store = S3Store.open("bucket", "", Optional.of(endpoint), settings())) {
       use.run(store);
     } finally {
       server.stop(0);
@@ -146,6 +183,27 @@ class S3StoreTest {
         "<Error><Code>%s</Code><Message>no</Message></Error>".formatted(code).getBytes(UTF_8);
     exchange.sendResponseHeaders(status, body.length);
     exchange.getResponseBody().write(body);
+  }
+
+  @Test
+  void each_object_and_part_has_the_checksum_that_object_lock_needs() throws IOException {
+    List<Boolean> matches = new CopyOnWriteArrayList<>();
+    withMock(
+        (_, exchange) -> {
+          String md5 = Md5Utils.md5AsBase64(exchange.getRequestBody());
+          if (exchange.getRequestMethod().equals("PUT")) {
+            matches.add(md5.equals(exchange.getRequestHeaders().getFirst("Content-MD5")));
+          }
+          exchange.sendResponseHeaders(200, 0);
+          exchange
+              .getResponseBody()
+              .write("<Result><UploadId>1</UploadId></Result>".getBytes(UTF_8));
+        },
+        store -> {
+          create(store, "a/b", Bytes.utf8("content"));
+          create(store, "a/c", Bytes.wrap(new byte[(int) S3Store.PART_BYTES + 1]));
+        });
+    assertThat(matches).containsExactly(true, true, true);
   }
 
   @Test

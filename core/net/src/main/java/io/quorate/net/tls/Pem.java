@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 /// Reads certificates and keys from PEM files. Text between the blocks is ignored.
 ///
 /// The messages of the exceptions continue a sentence that begins with the name of the file.
-final class Pem {
+public final class Pem {
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
 
@@ -62,7 +62,7 @@ final class Pem {
   }
 
   /// All certificates in their order, at least one.
-  static List<X509Certificate> certificates(byte[] file) throws TlsFileException {
+  public static List<X509Certificate> certificates(byte[] file) throws TlsFileException {
     List<X509Certificate> certificates = new ArrayList<>();
     for (Block block : blocks(file)) {
       if (block.label.equals("CERTIFICATE")) {

@@ -39,6 +39,10 @@ public final class Locations {
     if (url.group(1).equalsIgnoreCase("file")) {
       return normalize("/" + url.group(2));
     }
+    if (url.group(2).startsWith("arn:")) {
+      throw new ArchiveException(
+          "an ARN cannot name an archive; use s3://BUCKET/PREFIX, with the alias of an access point as the bucket");
+    }
     Matcher parts = BUCKET_AND_PREFIX.matcher(url.group(2));
     if (!url.group(1).equalsIgnoreCase("s3") || !parts.matches()) {
       throw invalid();
