@@ -112,14 +112,25 @@ archive:
   encrypted: true
   # A secret with variables such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION.
   credentialsSecret: ""
-  # Or an existing service account with a role. Only the archiver gets it, and "restore" does not.
+  # Or a role (docs/helm.md), by an existing service account, or by annotations for the new account NAME-archiver.
   serviceAccountName: ""
+  serviceAccountAnnotations: {}
+  # Where no webhook gives pods their role: the role to assume with a token of that account.
+  roleArn: ""
+  # Of that token, and of the service that accepts it. Empty for Amazon's.
+  tokenAudience: ""
+  stsEndpoint: ""
+  # Of the bucket.
+  region: ""
   # For a store other than Amazon's.
   s3Endpoint: ""
+  # A secret whose key "ca.crt" has the private CA of the store.
+  caSecret: ""
   # An existing claim, which is mounted at /archive.
   claim: ""
   interval: 10s
-  retention: 7d
+  # Such as 30d. Empty keeps the retention that the archive has, and gives a new archive 7d.
+  retention: ""
   # With room for a restore in the same pod.
   resources:
     requests:
@@ -133,13 +144,14 @@ archive:
 restore:
   claim: ""
   file: ""
-  # A location like archive.to. The key, credentials and claim are those under "archive".
+  # A location like archive.to. The key, credentials, role, CA and claim are those under "archive".
   archive: ""
-  # Such as "2026-12-30T10:04:00Z", in quotes. Use "latest" only if no archiver writes there, or the founders may differ.
+  # Such as "2026-12-30T10:04:00Z", in quotes. Use "latest" only if the old archiver has stopped, or the founders may differ.
   at: latest
-  # Needed if several clusters were archived at that time.
+  # As "quorate archive list" shows it, in quotes. Needed if several clusters were archived at that time. "latest" needs it
+  # if the archive has several timelines, or if archive.to is the same location.
   timeline: ""
-  # Accepts a point that lacks keyspaces.
+  # Takes a keyspace that the point lacks, or that is damaged, from its last good point.
   allowPartial: false
 
 # Closes all ports except to the pods of this release and to these lists of NetworkPolicyPeer.

@@ -1,4 +1,14 @@
-{{- if .Values.archive.to -}}
+{{- if and (include "quorate.archiveAccount" .) (not .Values.archive.serviceAccountName) }}
+apiVersion: v1
+kind: ServiceAccount
+{{ include "quorate.metadata" (list . "-archiver") }}
+  {{- with .Values.archive.serviceAccountAnnotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+{{- end }}
+{{- if .Values.archive.to }}
+---
 apiVersion: apps/v1
 kind: Deployment
 {{ include "quorate.metadata" (list . "-archiver") }}
@@ -22,7 +32,7 @@ spec:
         app.kubernetes.io/component: archiver
     spec:
       {{- include "quorate.pod" . | nindent 6 }}
-      {{- with .Values.archive.serviceAccountName }}
+      {{- with include "quorate.archiveAccount" . }}
       serviceAccountName: {{ quote . }}
       {{- end }}
       containers:
@@ -32,7 +42,9 @@ spec:
             - run
             - {{ print "--to=" .Values.archive.to | quote }}
             - --interval={{ .Values.archive.interval }}
-            - --retention={{ .Values.archive.retention }}
+            {{- with .Values.archive.retention }}
+            - --retention={{ . }}
+            {{- end }}
             {{- if not .Values.archive.encrypted }}
             - --no-encryption
             {{- end }}
@@ -41,6 +53,7 @@ spec:
           env:
             - name: ETCDCTL_ENDPOINTS
               value: {{ include "quorate.scheme" . }}://{{ include "quorate.name" . }}:2379
+            {{- include "quorate.archiveVariables" . | nindent 12 }}
             {{- with .Values.archive.s3Endpoint }}
             # For restores in this pod.
             - name: AWS_ENDPOINT_URL_S3

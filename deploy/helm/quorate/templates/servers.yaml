@@ -1,6 +1,7 @@
 {{- $name := include "quorate.name" . }}
 {{- $certificates := .Values.tls.enabled | ternary (list "server" "peer" "root") list }}
 {{- $zookeeperUsers := and .Values.zookeeper.enabled .Values.zookeeper.usersSecret }}
+{{- $restoreAccount := include "quorate.restoreAccount" . }}
 {{- $members := list }}
 {{- range .Values.replicas | default (include "quorate.formerMembers" .) | int | until }}
 {{- $members = printf "%s-%d=%s://%[1]s-%[2]d.%[1]s-members:2380" $name . (include "quorate.scheme" $) | append $members }}
@@ -31,6 +32,10 @@ spec:
         {{- merge (include "quorate.serverLabels" . | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
       annotations:
         kubectl.kubernetes.io/default-container: quorate
+        {{- if and $restoreAccount (not (hasKey (.Values.podAnnotations | default dict) "eks.amazonaws.com/skip-containers")) }}
+        # Only the container that extracts needs the role.
+        eks.amazonaws.com/skip-containers: quorate,zone
+        {{- end }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -60,7 +65,9 @@ spec:
                 labelSelector:
                   matchLabels:
                     {{- include "quorate.serverLabels" . | nindent 20 }}
-      {{- if .Values.zones.enabled }}
+      {{- if $restoreAccount }}
+      serviceAccountName: {{ quote $restoreAccount }}
+      {{- else if .Values.zones.enabled }}
       serviceAccountName: {{ $name }}
       {{- end }}
       {{- if or .Values.zones.enabled .Values.restore.archive }}
@@ -85,6 +92,10 @@ spec:
             {{- end }}
             {{- include "quorate.archiveOptions" . | nindent 12 }}
           {{- include "quorate.archiveCredentials" . | nindent 10 }}
+          {{- with include "quorate.archiveVariables" . }}
+          env:
+            {{- nindent 12 . }}
+          {{- end }}
           {{- include "quorate.container" (list . .Values.resources) | nindent 10 }}
             - name: data
               mountPath: /var/lib/quorate

@@ -27,6 +27,18 @@
 {{- printf "%s is a folder, but archive.claim is empty: name the claim that has it" $value | fail }}
 {{- end }}
 {{- end }}
+{{- if and .Values.archive.serviceAccountName .Values.archive.serviceAccountAnnotations }}
+{{- fail "archive.serviceAccountAnnotations would be ignored: annotate the account of archive.serviceAccountName yourself, or remove that value" }}
+{{- end }}
+{{- if and .Values.archive.stsEndpoint (not .Values.archive.roleArn) }}
+{{- fail "archive.stsEndpoint would be ignored: set archive.roleArn" }}
+{{- end }}
+{{- with .Values.restore }}
+{{- $isShared := and .archive (eq (clean .archive) (clean $.Values.archive.to)) }}
+{{- if and $isShared (eq .at "latest") (not .timeline) (not (include "quorate.formerCluster" $)) }}
+{{- fail "restore.timeline is empty, but the new cluster archives to the same location, so a member that starts late would find two latest points: set it as 'quorate archive list' shows it, or give restore.at a time" }}
+{{- end }}
+{{- end }}
 {{- if and .Values.monitoring.enabled .Values.networkPolicy.enabled (not .Values.networkPolicy.metrics) }}
 {{- fail "networkPolicy.metrics is empty, so Prometheus could not scrape the servers: select its pods there" }}
 {{- end }}

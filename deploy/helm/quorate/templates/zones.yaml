@@ -27,4 +27,9 @@ subjects:
   - kind: ServiceAccount
     name: {{ $name }}
     namespace: {{ quote .Release.Namespace }}
+  {{- with include "quorate.restoreAccount" . }}
+  - kind: ServiceAccount
+    name: {{ quote . }}
+    namespace: {{ quote $.Release.Namespace }}
+  {{- end }}
 {{- end }}

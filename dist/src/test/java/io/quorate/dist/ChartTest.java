@@ -109,6 +109,85 @@ class ChartTest {
         .doesNotContain("serviceaccount");
   }
 
+  private static Manifests restoring(String archive) throws IOException {
+    return Helm.render(
+        """
+        archive: {to: "s3://b", keySecret: key, %s}
+        restore: {archive: "s3://b", timeline: "0012", allowPartial: true}
+        """
+            .formatted(archive));
+  }
+
+  private static JsonNode archiverPod(Manifests chart) {
+    return chart.get("Deployment", "quorate-archiver").at("/spec/template");
+  }
+
+  @Test
+  void the_archiver_and_the_restore_get_the_ca_and_the_token() throws IOException {
+    Manifests chart =
+        restoring(
+            "caSecret: private, roleArn: 'arn:role', stsEndpoint: 'https://sts', region: north");
+    for (JsonNode pod : List.of(archiverPod(chart), chart.serverPod())) {
+      JsonNode container = pod.findParents("image").getFirst();
+      assertThat(container.get("env"))
+          .map(each -> each.get("name").asString() + "=" + each.get("value").asString())
+          .contains(
+              "AWS_CA_BUNDLE=/etc/quorate/archive-ca/ca.crt",
+              "AWS_WEB_IDENTITY_TOKEN_FILE=/etc/quorate/archive-token/token",
+              "AWS_ROLE_ARN=arn:role",
+              "AWS_ENDPOINT_URL_STS=https://sts",
+              "AWS_REGION=north");
+      assertThat(container.findValuesAsString("mountPath"))
+          .contains("/etc/quorate/archive-ca", "/etc/quorate/archive-token");
+      assertThat(pod.findValuesAsString("secretName")).contains("private");
+      assertThat(pod.findValuesAsString("audience")).containsExactly("sts.amazonaws.com");
+    }
+    assertThat(chart.serverPod().at("/spec/containers").toString()).doesNotContain("archive-token");
+    assertThat(chart.serverPod().at("/spec/initContainers/0/command"))
+        .map(JsonNode::asString)
+        .contains("--timeline=0012", "--allow-partial");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "serviceAccountName: own, own",
+    "serviceAccountAnnotations: {role: a}, quorate-archiver",
+    "roleArn: arn:role, quorate-archiver"
+  })
+  void a_restore_has_the_account_of_the_archiver_and_still_reads_its_zone(
+      String value, String account) throws IOException {
+    Manifests chart = restoring(value);
+    assertThat(List.of(archiverPod(chart), chart.serverPod()))
+        .map(pod -> pod.at("/spec/serviceAccountName").asString())
+        .containsOnly(account);
+    assertThat(
+            chart.all("ClusterRoleBinding").getFirst().get("subjects").findValuesAsString("name"))
+        .contains(account);
+    assertThat(chart.all("ServiceAccount"))
+        .map(Manifests::name)
+        .filteredOn(account::equals)
+        .hasSize(account.equals("own") ? 0 : 1);
+  }
+
+  @Test
+  void servers_that_do_not_restore_have_no_role() throws IOException {
+    Manifests chart =
+        Helm.render("archive: {to: 's3://b', keySecret: k, serviceAccountAnnotations: {role: a}}");
+    assertThat(
+            chart
+                .get("ServiceAccount", "quorate-archiver")
+                .at("/metadata/annotations/role")
+                .asString())
+        .isEqualTo("a");
+    assertThat(chart.serverPod().at("/spec/serviceAccountName").asString()).isEqualTo("quorate");
+  }
+
+  @Test
+  void the_retention_is_passed_only_if_it_is_set() throws IOException {
+    assertThat(archiverPod(restoring("")).toString()).doesNotContain("--retention");
+    assertThat(archiverPod(restoring("retention: 90d")).toString()).contains("--retention=90d");
+  }
+
   @Test
   void an_empty_list_of_clients_opens_no_port_to_everybody() throws IOException {
     assertThat(Helm.render(EVERYTHING).get("NetworkPolicy", "quorate").at("/spec/ingress"))
@@ -156,6 +235,9 @@ class ChartTest {
           archive: {to: /archive, encrypted: false}        | archive.claim is empty
           archive: {to: backups}                           | /archive/to
           restore: {archive: "s3://b"}                     | restore.archive needs either
+          archive: {stsEndpoint: "https://sts"}            | set archive.roleArn
+          archive: {serviceAccountName: a, serviceAccountAnnotations: {b: c}} | would be ignored
+          {archive: {to: "s3://b/", keySecret: k}, restore: {archive: "s3://b"}} | restore.timeline is empty
           restore: {at: 15m ago}                           | /restore/at
           restore: {file: a.db}                            | restore.claim and restore.file
           env: {ETCD_FORCE_NEW_CLUSTER: true}              | env.ETCD_FORCE_NEW_CLUSTER would make

@@ -144,13 +144,24 @@ class HelmProcessTest {
     System.out.print(inArchiver("archive list --keyspace *") + inArchiver("archive verify"));
     inArchiver("keyspace restore --from blue --at latest look");
     assertThat(release.quorate("get last --keyspace look")).endsWith("word");
+    String timeline =
+        cluster
+            .command(
+                "kubectl", "exec", "deploy/quorate-archiver", "--", "ls", "/archive/prod/timelines")
+            .runChecked()
+            .strip();
     while (opened.size() > 1) {
       opened.pop().close();
     }
     cluster.helm("uninstall", "quorate", "--wait");
 
     ChartRelease copy = new ChartRelease(cluster, "quorate-copy");
-    copy.set(Map.of("archive", ARCHIVE, "restore", Map.of("archive", "/archive/prod")));
+    copy.set(
+        Map.of(
+            "archive",
+            ARCHIVE,
+            "restore",
+            Map.of("archive", "/archive/prod", "timeline", timeline)));
     assertThat(copy.members()).hasSize(3);
     assertThat(copy.quorate("get last --keyspace blue")).endsWith("word");
   }
