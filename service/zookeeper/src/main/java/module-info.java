@@ -19,6 +19,7 @@ module io.quorate.zookeeper {
   exports io.quorate.zookeeper.client to
       io.quorate.bench,
       io.quorate.migrate,
+      io.quorate.serversimulator,
       io.quorate.verify,
       io.quorate.workloads;
   exports io.quorate.zookeeper.wire to

@@ -2,9 +2,14 @@ package io.quorate.server;
 
 import io.quorate.bytes.Backoff;
 import io.quorate.bytes.system.DurableFiles;
+import io.quorate.kv.Command;
+import io.quorate.runtime.Consistency;
 import io.quorate.runtime.NodeHandle;
 import io.quorate.runtime.Outcome;
+import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
+import io.quorate.store.KvGroup;
 import io.quorate.transaction.Participant;
 import io.quorate.transaction.Participants;
 import io.quorate.transaction.Scheduler;
@@ -13,7 +18,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -41,6 +48,7 @@ final class HistoryReplacement {
   private final long addedRevisions;
   private final Set<Long> replaced = new TreeSet<>();
   private boolean needsTimeline;
+  private boolean haveTreeSessionsEnded;
 
   private HistoryReplacement(ServerCore core, Path record, long start, long addedRevisions) {
     this.core = core;
@@ -87,7 +95,7 @@ final class HistoryReplacement {
   /// The copy may not know all keyspaces.
   private void refresh() {
     keyspaces.refresh(
-        outcome -> after(outcome, needsTimeline ? this::beginTimeline : this::replaceNext));
+        outcome -> after(outcome, needsTimeline ? this::beginTimeline : this::endTreeSessions));
   }
 
   private void beginTimeline() {
@@ -117,8 +125,31 @@ final class HistoryReplacement {
     hosted.setFloorsUnknown(false);
     scheduler.runInBackground(() -> {
       report(timelineReport() + ": " + result);
-      scheduler.execute(this::replaceNext);
+      scheduler.execute(this::endTreeSessions);
     });
+  }
+
+  private void endTreeSessions() {
+    boolean canSkip = hosted.timeline().isSupported();
+    Optional<KvGroup> tree = hosted.find(Keyspaces.OF_TREES).map(Keyspace::keys);
+    if (haveTreeSessionsEnded || tree.isEmpty() || (canSkip && addedRevisions > 0)) {
+      replaceNext();
+      return;
+    }
+    KvGroup keys = tree.get();
+    keys.query(
+        Consistency.LINEARIZABLE,
+        store -> LostTreeSessions.endings(store, canSkip),
+        outcome -> after(outcome, () -> submitEndings(keys, outcome.orElseThrow().iterator())));
+  }
+
+  private void submitEndings(KvGroup tree, Iterator<Command> endings) {
+    if (endings.hasNext()) {
+      tree.submit(endings.next(), outcome -> after(outcome, () -> submitEndings(tree, endings)));
+    } else {
+      haveTreeSessionsEnded = true;
+      replaceNext();
+    }
   }
 
   private void replaceNext() {

@@ -248,6 +248,10 @@ public final class QuorumRecovery implements AutoCloseable {
     lines.add(
         "Entries that only the lost members had are lost, even if they were acknowledged. Entries"
             + " above that may not be committed yet become committed.");
+    if (state.keyspaceNames().contains(Keyspaces.OF_TREES)) {
+      lines.add(
+          "ZooKeeper's sessions expire. Locks in lost entries are free at once: start this server only when their holders have stopped or timed out.");
+    }
     return lines;
   }
 

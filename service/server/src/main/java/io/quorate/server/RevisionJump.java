@@ -20,7 +20,8 @@ import java.util.TreeMap;
 /// The commands with which a [QuorumRecovery] begins a new timeline, and skips the revisions that
 /// only the lost members may know.
 final class RevisionJump {
-  private record Replica(String keyspace, long revision, boolean hasTree) {}
+  /// @param endings see [LostTreeSessions]
+  private record Replica(String keyspace, long revision, boolean hasTree, List<Command> endings) {}
 
   private final ClusterState state;
   private final ClusterVersion version;
@@ -35,7 +36,9 @@ final class RevisionJump {
 
   /// Adds a keyspace that continues from the survivor's replica.
   void add(long group, String keyspace, KvStore store) {
-    replicas.put(group, new Replica(keyspace, store.revision(), store.hasTree()));
+    List<Command> endings =
+        LostTreeSessions.endings(store, ClusterState.supportsTimelines(version));
+    replicas.put(group, new Replica(keyspace, store.revision(), store.hasTree(), endings));
   }
 
   /// The cluster state may know a later revision than the replica has.
@@ -59,10 +62,11 @@ final class RevisionJump {
   /// By group. They must precede all other commands that the recovery adds.
   Map<Long, List<Bytes>> ofKeyspaces(long added) {
     Map<Long, List<Bytes>> commands = new TreeMap<>();
-    replicas.forEach((group, replica) ->
-        command(replica, added)
-            .ifPresent(
-                skip -> commands.put(group, new ArrayList<>(List.of(KvGroup.encode(skip))))));
+    replicas.forEach((group, replica) -> {
+      for (Command each : command(replica, added).map(List::of).orElse(replica.endings)) {
+        commands.computeIfAbsent(group, _ -> new ArrayList<>()).add(KvGroup.encode(each));
+      }
+    });
     return commands;
   }
 
@@ -79,7 +83,7 @@ final class RevisionJump {
       replicas.forEach((group, replica) ->
           commands.add(new TimelineCommand.Report(group, target(replica, added))));
       if (!replicas.containsKey(Keyspaces.DEFAULT_GROUP)) {
-        Replica empty = new Replica(Keyspaces.DEFAULT, 1, false);
+        Replica empty = new Replica(Keyspaces.DEFAULT, 1, false, List.of());
         commands.add(new TimelineCommand.SetFloor(Keyspaces.DEFAULT_GROUP, target(empty, added)));
       }
     }

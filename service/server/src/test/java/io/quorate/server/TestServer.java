@@ -291,6 +291,11 @@ public final class TestServer implements AutoCloseable {
     return "http://127.0.0.1:" + port;
   }
 
+  /// From then on, backups have the revisions that keyspaces have used.
+  public void awaitTimeline() {
+    await("a timeline", () -> server.core().clusterState().timeline() != 0);
+  }
+
   public HostedKeyspaces keyspaces() {
     return server().core().keyspaces();
   }

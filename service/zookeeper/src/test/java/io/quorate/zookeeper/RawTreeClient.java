@@ -200,6 +200,22 @@ final class RawTreeClient implements AutoCloseable {
             .toBytes());
   }
 
+  /// Whether a client that has seen this zxid gets its session back, or is told that it has
+  /// expired.
+  static boolean continues(int port, Session session, long seenZxid) throws IOException {
+    try (RawTreeClient client = new RawTreeClient(port)) {
+      client.sendFrame(
+          new Record()
+              .i32(0)
+              .i64(seenZxid)
+              .i32(session.timeout)
+              .i64(session.id)
+              .buffer(session.password)
+              .toBytes());
+      return client.readSession().timeout > 0;
+    }
+  }
+
   /// The answer to a four-letter word.
   static String word(int port, String letters) {
     try (RawTreeClient client = new RawTreeClient(port)) {

@@ -111,17 +111,23 @@ class ZooKeeperBackupTest {
 
   /// The values are large enough for files, from which the second start reads the marker.
   @Test
-  void a_connected_client_continues_after_skipped_zxids() throws Exception {
+  void skipped_zxids_end_the_sessions_of_connected_clients() throws Exception {
     int port = FreePorts.find(1).getFirst();
     String[] flags = {"--zookeeper-listen=127.0.0.1:" + port, "--snapshot-count=5"};
-    try (TestServer server = TestServer.alone(folder, TestServer.TIGHT, flags);
-        CuratorFramework client = connect(port)) {
+    try (TestServer server = TestServer.alone(folder, TestServer.TIGHT, flags)) {
       for (int i = 1; i <= 12; i++) {
-        client.create().forPath("/n" + i, new byte[400_000]);
-        var keys = server.keyspaces().find("zookeeper").orElseThrow().keys();
-        var _ = keys.submit(new Command.SkipRevisions(i * 1000L)).join().orElseThrow();
+        try (RawTreeClient client = new RawTreeClient(port)) {
+          RawTreeClient.Session session = client.connect(0, new byte[16], 60_000);
+          long seen = client.create("/n" + i, "x".repeat(400_000)).zxid();
+          var keys = server.keyspaces().find("zookeeper").orElseThrow().keys();
+          var _ = keys.submit(new Command.SkipRevisions(i * 1000L)).join().orElseThrow();
+          assertThat(client.isEnded()).isTrue();
+          assertThat(RawTreeClient.continues(port, session, seen)).isFalse();
+        }
       }
-      assertThat(client.setData().forPath("/n1", new byte[1]).getMzxid()).isEqualTo(12_001);
+      try (RawTreeClient client = RawTreeClient.connected(port)) {
+        assertThat(client.create("/last", "").zxid()).isEqualTo(12_002);
+      }
     }
     try (TestServer _ = TestServer.alone(folder, TestServer.TIGHT, flags);
         RawTreeClient client = RawTreeClient.connected(port)) {
@@ -134,8 +140,12 @@ class ZooKeeperBackupTest {
   }
 
   static void save(TestServer server, Path file) throws IOException {
+    save(server, "zookeeper", file);
+  }
+
+  static void save(TestServer server, String keyspace, Path file) throws IOException {
     Metadata headers = new Metadata();
-    headers.put(Metadata.Key.of("quorate-keyspace", Metadata.ASCII_STRING_MARSHALLER), "zookeeper");
+    headers.put(Metadata.Key.of("quorate-keyspace", Metadata.ASCII_STRING_MARSHALLER), keyspace);
     Iterator<SnapshotResponse> parts =
         MaintenanceGrpc.newBlockingStub(server.channel())
             .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))

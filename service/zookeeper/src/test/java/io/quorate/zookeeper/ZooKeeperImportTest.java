@@ -194,6 +194,12 @@ class ZooKeeperImportTest {
     try (TestServer _ = startWith(read());
         RawTreeClient client = new RawTreeClient(port);
         RawTreeClient other = RawTreeClient.connected(port)) {
+      assertThat(RawTreeClient.continues(port, session, seen + 1))
+          .as("a client that is ahead of the directory")
+          .isFalse();
+      assertThat(RawTreeClient.continues(port, session, 1L << 32))
+          .as("a client that has seen only an election")
+          .isTrue();
       assertThat(client.connect(session.id(), session.password(), 30_000).id())
           .isEqualTo(session.id());
       assertThat(

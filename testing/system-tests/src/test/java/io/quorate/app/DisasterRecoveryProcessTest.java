@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.system.Child;
 import io.quorate.cli.process.Quorate;
+import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.Outcome;
 import io.quorate.client.ReadLevel;
@@ -14,10 +15,14 @@ import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testsupport.CampaignTest;
 import io.quorate.testsupport.Checkout;
+import io.quorate.testsupport.FreePorts;
+import io.quorate.zookeeper.client.NodeSession;
+import io.quorate.zookeeper.client.ZooKeeperClient;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +31,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The procedures of `docs/disaster-recovery.md`, `docs/backup.md` and `docs/disks.md`, with
 /// servers that have the default settings.
@@ -84,6 +91,53 @@ class DisasterRecoveryProcessTest {
                       all.stream().anyMatch(DisasterRecoveryProcessTest::hasReplacedHistory)));
       assertThatThrownBy(() -> read(nodes.getLast(), session)).hasMessageContaining("session");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--bump-revision=1000", "--bump-revision=0", "--cluster-version=0.5"})
+  void a_resumption_from_volume_snapshots_ends_the_sessions_of_zookeeper(String flag)
+      throws Exception {
+    Endpoint port = new Endpoint("127.0.0.1", FreePorts.find(1).getFirst());
+    try (LocalCluster cluster = Quorate.cluster(folder, 2, List.of(flag))) {
+      ServerProcess newer =
+          cluster.withFlags(
+              cluster.nodes().getFirst(), "--zookeeper-listen=127.0.0.1:" + port.port());
+      ServerProcess older = cluster.nodes().getLast();
+      cluster.start();
+      NodeSession session = attach(port, NodeSession.ofNew(Duration.ofMinutes(1))).orElseThrow();
+      older.stop();
+      copy(older);
+      older.start();
+      verify(cluster, older);
+      assertThat(attach(port, session)).isPresent();
+      older.stop();
+      restoreCopy(older);
+
+      LocalCluster.await(
+          "the new history",
+          Duration.ofMinutes(2),
+          () -> {
+            if (!older.isAlive()) {
+              older.start();
+            }
+            return Optional.of(older).filter(DisasterRecoveryProcessTest::hasReplacedHistory);
+          });
+      verify(cluster, newer);
+      assertThat(attach(port, session)).isEmpty();
+    }
+  }
+
+  /// Empty if the session has expired.
+  private static Optional<NodeSession> attach(Endpoint port, NodeSession session) {
+    return LocalCluster.await(
+        "the answer to a handshake",
+        () -> {
+          try (Socket socket = ZooKeeperClient.connect(port, session.timeout())) {
+            return Optional.of(new ZooKeeperClient(port, socket, session, 0).receiveSession());
+          } catch (IOException _) {
+            return Optional.empty();
+          }
+        });
   }
 
   @Test

@@ -23,6 +23,12 @@ public final class Tree {
   /// The end of these keys.
   public static final Bytes END_OF_QUOTAS = TreeKeys.endOfPrefix(QUOTAS);
 
+  /// The version of the [#MARKER] if changes may have been lost.
+  static final long AFTER_LOSS = 2;
+
+  /// The version of the [#MARKER] if the tree was imported, and nothing was lost since.
+  private static final long AFTER_IMPORT = 3;
+
   private final TreeStore store;
 
   public Tree(TreeStore store) {
@@ -66,7 +72,12 @@ public final class Tree {
   /// @param next the revision with which the tree continues
   public static KeyValue markerAfterRestore(KeyValue saved, long last, long next) {
     long kept = saved.createRevision() < saved.modRevision() ? saved.createRevision() : last;
-    return new KeyValue(MARKER, Bytes.EMPTY, kept, next, 2, 0);
+    return new KeyValue(MARKER, Bytes.EMPTY, kept, next, AFTER_LOSS, 0);
+  }
+
+  /// As [#markerAfterRestore], for the final state of another server, whose sessions continue.
+  public static KeyValue markerAfterImport(long last, long next) {
+    return new KeyValue(MARKER, Bytes.EMPTY, last, next, AFTER_IMPORT, 0);
   }
 
   private void create() {

@@ -152,6 +152,33 @@ public final class TreeReader {
     return store.find(TreeKeys.session(session, password)) != null;
   }
 
+  /// Whether a session exists but must not continue, because its client may rely on changes that
+  /// the tree has lost. After a recovery that holds for all earlier sessions. After a migration it
+  /// holds only for a client that has seen more than was migrated.
+  ///
+  /// @param seenZxid the last one that the client has seen
+  /// @param firstZxid the one with which this cluster took the tree over; 0 if that is not known
+  /// @param presentZxid at least the last one that this cluster has given to the client
+  public boolean hasLostHistory(
+      long session, Bytes password, long seenZxid, long firstZxid, long presentZxid) {
+    KeyValue key = store.find(TreeKeys.session(session, password));
+    KeyValue marker = store.find(TreeKeys.TREE);
+    if (key == null || marker == null) {
+      return false;
+    }
+    long attachment = key.modRevision();
+    if (attachment < marker.modRevision()) {
+      return marker.version() == Tree.AFTER_LOSS
+          || isLaterChange(seenZxid, marker.createRevision());
+    }
+    return isLaterChange(seenZxid, attachment <= firstZxid ? firstZxid : presentZxid);
+  }
+
+  /// After an election, ZooKeeper answers with the first zxid of the epoch, which is in no log.
+  private static boolean isLaterChange(long zxid, long last) {
+    return zxid > last && (int) zxid != 0;
+  }
+
   // ---- for watches
 
   /// When a node, its data and its children have changed; empty if it does not exist. This is

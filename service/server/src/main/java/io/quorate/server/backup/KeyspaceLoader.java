@@ -27,6 +27,7 @@ import java.util.zip.CRC32C;
 /// @param keyspace its name
 /// @param addedRevisions see [Restore]
 /// @param holdsLeases whether to add a [LeaseHold]
+/// @param isImport whether the backup is the final state of ZooKeeper, whose sessions continue
 /// @param observer follows the progress
 /// @param checksum gets everything that is loaded
 record KeyspaceLoader(
@@ -34,6 +35,7 @@ record KeyspaceLoader(
     String keyspace,
     long addedRevisions,
     boolean holdsLeases,
+    boolean isImport,
     Restore.Observer observer,
     CRC32C checksum) {
 
@@ -100,10 +102,14 @@ record KeyspaceLoader(
       observer.restored(bytes[0]);
     });
     for (KeyValue saved : markers) {
+      long last = backup.revision();
       KeyValue marker =
-          Tree.markerAfterRestore(saved, backup.revision(), backup.revision() + addedRevisions);
+          isImport
+              ? Tree.markerAfterImport(last, last + addedRevisions)
+              : Tree.markerAfterRestore(saved, last, last + addedRevisions);
       loader.add(new HistoryEntry(marker, 0));
       add(marker, 0);
+      add("version " + marker.version());
     }
   }
 

@@ -90,6 +90,7 @@ public final class Restore {
   private final CRC32C checksum = new CRC32C();
 
   private boolean holdsLeases;
+  private boolean isImport;
   private SavedSettings savedSettings = SavedSettings.NONE;
 
   /// @param backup of the default keyspace
@@ -132,13 +133,16 @@ public final class Restore {
   /// Imports znodes. Their zxids continue with a new epoch, as after an election in ZooKeeper.
   public static Restore ofZooKeeper(
       ZooKeeperDirectory.Content content, ServerOptions options, Observer observer) {
-    return new Restore(
-        Optional.empty(),
-        Optional.empty(),
-        Map.of(Keyspaces.OF_TREES, content.tree()),
-        options,
-        content.nextZxid() - content.tree().revision(),
-        observer);
+    Restore restore =
+        new Restore(
+            Optional.empty(),
+            Optional.empty(),
+            Map.of(Keyspaces.OF_TREES, content.tree()),
+            options,
+            content.nextZxid() - content.tree().revision(),
+            observer);
+    restore.isImport = true;
+    return restore;
   }
 
   /// Adds a [LeaseHold] to each keyspace of etcd's clients that has leases, because the source may
@@ -256,7 +260,7 @@ public final class Restore {
       throws IOException {
     Set<String> given = Set.copyOf(backups.keySet());
     addFurtherKeyspaces();
-    UsedRevisions used = usedRevisions(given);
+    UsedRevisions used = withFloorOfTree(usedRevisions(given));
     List<Restored> restored = new ArrayList<>();
     Configuration voters =
         Configuration.of(founders.stream().map(member -> new NodeId(member.id())).toList());
@@ -333,6 +337,19 @@ public final class Restore {
     return SavedRevisions.restore(saved, revisions, separate, addedRevisions);
   }
 
+  /// If zxids continue without a jump, the floor tells which of ZooKeeper's clients have seen more
+  /// than the backup has, even after the new cluster has reached their zxids. A state without used
+  /// revisions stays so, because cluster version 0.5 cannot store them.
+  private UsedRevisions withFloorOfTree(UsedRevisions used) {
+    Backup tree = backups.get(Keyspaces.OF_TREES);
+    if (tree == null || addedRevisions > 0 || used.equals(UsedRevisions.NONE)) {
+      return used;
+    }
+    long floor = Math.max(tree.revision(), used.floorOf(Keyspaces.OF_TREES));
+    checksum.update(("floor " + floor).getBytes(UTF_8));
+    return used.withFloor(Keyspaces.OF_TREES, floor);
+  }
+
   /// A keyspace that is named with a file of its own replaces the one in the backup of a cluster.
   private void addFurtherKeyspaces() throws IOException {
     for (Map.Entry<String, Backup> given : List.copyOf(backups.sequencedEntrySet())) {
@@ -400,6 +417,7 @@ public final class Restore {
         name,
         backup.revisionAfter(addedRevisions) - backup.revision(),
         holdsLeases && !name.equals(Keyspaces.OF_TREES),
+        isImport,
         observer,
         sum);
   }

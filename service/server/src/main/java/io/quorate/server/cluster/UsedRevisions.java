@@ -100,7 +100,7 @@ public record UsedRevisions(SortedMap<String, Bounds> byName, long otherNames) {
   }
 
   /// A ceiling never falls, even if the floor does.
-  UsedRevisions withFloor(String keyspace, long floor) {
+  public UsedRevisions withFloor(String keyspace, long floor) {
     return with(keyspace, new Bounds(floor, ofExisting(keyspace).ceiling)).reached(keyspace, floor);
   }
 

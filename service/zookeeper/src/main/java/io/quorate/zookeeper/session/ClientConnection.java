@@ -587,7 +587,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   private void close(String reason) {
     log(reason);
-    var _ = channel.close();
+    // In simulations, `channel.close` would first run later tasks, which may send answers.
+    var _ = channel.pipeline().close();
   }
 
   /// Anybody can open connections in vain, so these do not get a line each.

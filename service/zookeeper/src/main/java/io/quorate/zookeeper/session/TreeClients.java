@@ -73,6 +73,9 @@ public final class TreeClients implements KeyspaceListener {
   /// The last revision whose changes were reported.
   private long revision;
 
+  /// The revision to which a recovery has last skipped while this server was running.
+  private volatile long lastSkip;
+
   /// Passed from the thread of a long command to the node's, which completes that command next
   /// unless another state is loaded.
   private volatile @Nullable CommandEvents readAhead;
@@ -131,23 +134,51 @@ public final class TreeClients implements KeyspaceListener {
     if (isCutOff()) {
       attachReadOnly(connection, handshake, wanted, then);
     } else if (!handshake.wantsNewSession()) {
-      // Attaching ends the session's other connection. So the command must not wait somewhere
-      // while this member is cut off, and be executed when the client has gone to another member.
-      commands.awaitMajority(
-          isWanted,
-          outcome -> {
-            if (outcome instanceof Outcome.Done) {
-              connection.unlessAbandoned(
-                  () -> submit(connection, wanted, false, () -> false, then));
-            } else {
-              then.accept(new Handshake.Unavailable(NO_MAJORITY));
-            }
-          });
+      reattach(connection, wanted, handshake.seenZxid(), isWanted, then);
     } else if (hasRoomForSession()) {
       submit(connection, wanted, true, isWanted, then);
     } else {
       then.accept(new Handshake.Unavailable("the keyspace has no room for more sessions"));
     }
+  }
+
+  /// Attaching ends the session's other connection. So the command must not wait somewhere while
+  /// this member is cut off, and be executed when the client has gone to another member.
+  ///
+  /// A session with a lost history is refused, and so expires after its timeout. Revoking all such
+  /// sessions at once would free the locks of clients that have not noticed anything yet.
+  private void reattach(
+      ClientConnection connection,
+      TreeSession wanted,
+      long seenZxid,
+      BooleanSupplier isWanted,
+      Consumer<Handshake.Result> then) {
+    commands.read(
+        store -> hasLostHistory(store, wanted, seenZxid),
+        isWanted,
+        outcome -> {
+          if (!(outcome instanceof Outcome.Done(Boolean isLost, _))) {
+            then.accept(new Handshake.Unavailable(NO_MAJORITY));
+          } else if (isLost) {
+            then.accept(new Handshake.Ended());
+          } else {
+            Consumer<Handshake.Result> reply = endedByNextSkip(then);
+            connection.unlessAbandoned(() -> submit(connection, wanted, false, () -> false, reply));
+          }
+        });
+  }
+
+  private boolean hasLostHistory(KvStore store, TreeSession session, long seenZxid) {
+    long first = keyspace.keys().floor().revision();
+    return store
+        .nodes()
+        .hasLostHistory(session.id(), session.password(), seenZxid, first, store.revision());
+  }
+
+  /// A recovery can skip zxids between the check of a session and its attachment.
+  private Consumer<Handshake.Result> endedByNextSkip(Consumer<Handshake.Result> then) {
+    long checked = lastSkip;
+    return result -> then.accept(lastSkip == checked ? result : new Handshake.Ended());
   }
 
   /// Whether this member has known no leader for longer than an election takes. From any thread.
@@ -205,7 +236,8 @@ public final class TreeClients implements KeyspaceListener {
                 store.hasTree()
                     && store.revision() >= handshake.seenZxid()
                     && (handshake.wantsNewSession()
-                        || store.nodes().hasSession(wanted.id(), wanted.password())),
+                        || (store.nodes().hasSession(wanted.id(), wanted.password())
+                            && !hasLostHistory(store, wanted, handshake.seenZxid()))),
             outcome -> {
               if (outcome instanceof Outcome.Done(Boolean isCurrent, _) && isCurrent) {
                 TreeSession session = wanted.attached(0, revision, secondsToLive(wanted));
@@ -345,6 +377,10 @@ public final class TreeClients implements KeyspaceListener {
       readAhead = null;
     }
     if (store.revision() > revision) {
+      if (result instanceof KvResponse.Commit) { // in a tree, only a skip has this result
+        lastSkip = store.revision();
+        close("its session has ended, because a recovery may have lost changes");
+      }
       CommandEvents events =
           known != null && known.first() == revision + 1
               ? known

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Submits the commands of ZooKeeper's clients. While there is no leader, they wait for one for
@@ -53,9 +54,10 @@ record TreeCommands(KvGroup keys, Scheduler scheduler) {
                 outcome.map(result -> ((SessionResult.Executed<KvResult>) result).result())));
   }
 
-  /// Waits until a majority has answered this member.
-  void awaitMajority(BooleanSupplier isWanted, Consumer<Outcome<Long>> then) {
-    repeat(reply -> keys.query(Consistency.LINEARIZABLE, KvStore::revision, reply), isWanted, then);
+  /// Reads the store when a majority has answered this member.
+  <A> void read(
+      Function<KvStore, A> question, BooleanSupplier isWanted, Consumer<Outcome<A>> then) {
+    repeat(reply -> keys.query(Consistency.LINEARIZABLE, question, reply), isWanted, then);
   }
 
   private <R> void repeat(

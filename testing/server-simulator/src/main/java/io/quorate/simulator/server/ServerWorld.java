@@ -359,6 +359,7 @@ final class ServerWorld extends SimulatedCluster {
     }
     if (scenario.workload() == Workload.Kind.ZOOKEEPER) {
       checks.checkZnodes(watchers, () -> counts.containsKey("connections of nodes"));
+      new LostSessionsExpire(this).check();
       return;
     }
     checks.check();
