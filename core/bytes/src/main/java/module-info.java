@@ -19,6 +19,7 @@ module io.quorate.bytes {
       io.quorate.runtime,
       io.quorate.server,
       io.quorate.serversimulator,
+      io.quorate.simulator,
       io.quorate.testkit,
       io.quorate.transaction,
       io.quorate.verify,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Age;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResult;
@@ -101,7 +102,12 @@ class PagedKeysTest {
   }
 
   private void fill(int keys) throws IOException {
+    fill(keys, Age.YOUNG);
+  }
+
+  private void fill(int keys, Age age) throws IOException {
     begin();
+    apply(new Command.SkipRevisions(age.revision()));
     for (int i = 0; i < keys; i++) {
       apply(new Command.Put(key(i), key(i)));
       if (i % 100 == 0) {
@@ -136,7 +142,7 @@ class PagedKeysTest {
     Seeds.of(1, 4, 6)
         .forEach(seed -> {
           PagedKeysTest ofSeed = new PagedKeysTest(); // seeds run at the same time
-          ofSeed.fill(1500);
+          ofSeed.fill(1500, Age.of(seed));
           ofSeed.files.version = seed % 4 == 0 ? ClusterVersion.INITIAL : ClusterVersion.LATEST;
           ofSeed.runRandomly(new SplittableRandom(seed));
           ofSeed.disk.plan(FaultPlan.NONE); // it keeps the state files reachable from their cleaner

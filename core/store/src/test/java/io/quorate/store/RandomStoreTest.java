@@ -3,6 +3,7 @@ package io.quorate.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Age;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResult;
@@ -58,6 +59,7 @@ class RandomStoreTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
   void a_store_with_files_answers_as_one_in_memory(long seed) throws IOException {
+    var _ = apply(new Command.SkipRevisions(Age.of(seed).revision()));
     SplittableRandom random = new SplittableRandom(seed);
     List<Bytes> keys = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
@@ -79,6 +81,7 @@ class RandomStoreTest {
   @ParameterizedTest
   @MethodSource("seedsOfTrees")
   void a_tree_with_files_answers_as_one_in_memory(long seed) throws IOException {
+    var _ = apply(new Command.SkipRevisions(Age.of(seed).revision()));
     SplittableRandom random = new SplittableRandom(seed);
     RandomTreeCommands commands = new RandomTreeCommands(random.split());
     compare(

@@ -447,12 +447,13 @@ public final class ServerCore {
     return GrpcTransport.attributes(new Credentials.CommonName(commonName));
   }
 
-  /// Writes a backup of the default keyspace to a file, with the state that this server alone has,
-  /// for a server without ports.
+  /// Writes a backup of a hosted keyspace to a file, with the state that this server alone has, for
+  /// a server without ports.
   ///
   /// @param done called on a background thread when the file is complete
-  public void saveOwnState(Path file, Runnable done) {
-    keyspace
+  public void saveOwnState(String name, Path file, Runnable done) {
+    Keyspace saved = keyspaces.find(name).orElseThrow();
+    saved
         .keys()
         .query(
             Consistency.SERIALIZABLE,
@@ -461,7 +462,7 @@ public final class ServerCore {
               if (outcome instanceof Outcome.Done(var keys, _)) {
                 scheduler.runInBackground(() -> {
                   try {
-                    backup.writeOwnState(keyspace, keys, file);
+                    backup.writeOwnState(saved, keys, file);
                     done.run();
                   } catch (IOException e) {
                     throw new UncheckedIOException(e);

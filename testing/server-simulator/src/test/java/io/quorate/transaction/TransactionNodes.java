@@ -73,7 +73,7 @@ final class TransactionNodes implements Application, AutoCloseable {
   /// Starts the nodes, and waits until each group has a leader.
   TransactionNodes(long seed, int nodes, TransactionOptions options, EngineName engine) {
     this.options = options;
-    this.world = new World(seed, nodes, SETTINGS.withEngine(engine), false, this);
+    this.world = new World(seed, nodes, SETTINGS.withEngine(engine).withAgeOf(seed), false, this);
     world.start();
     awaitLeaders();
   }

@@ -76,6 +76,7 @@ final class GroupUnderTest {
     this.group = group;
     group.setCacheBytes(workload.cacheBytes());
     group.setLongKeyBytes(workload.longKeyBytes());
+    workload.useIdsAfter(world.age().id());
     this.checks = watch;
     this.workload = workload;
     watch.clock = () -> world.time().toNanos();
@@ -99,7 +100,7 @@ final class GroupUnderTest {
   /// Checks the answers that clients have received.
   void check() {
     try {
-      workload.check(checks.history);
+      workload.check(checks.history, group.firstRevision());
       workload.checkStaleReads(checks.history);
     } catch (Violation violation) {
       wrongAnswers =

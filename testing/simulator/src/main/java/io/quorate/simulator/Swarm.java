@@ -168,9 +168,10 @@ public record Swarm(
         kind,
         millis,
         settings.isPresent()
-            ? bounds.withEngine(engine)
+            ? bounds.withEngine(engine).withAgeOf(seed)
             : bounds
                 .withEngine(engine)
+                .withAgeOf(seed)
                 .withQuorums(drawn)
                 .withUpgrade(upgrade(random))
                 .withLogMemory(logMemory(random.next("log memory"))),
@@ -192,7 +193,8 @@ public record Swarm(
             .orElseGet(() ->
                 serverSettings(kind, shape)
                     .withUpgrade(isPlaced ? Settings.Upgrade.AT_START : upgrade(random)))
-            .withEngine(drawn);
+            .withEngine(drawn)
+            .withAgeOf(seed);
     SplittableRandom chance = random.next("times of servers");
     // The clients of files send several times as many requests as others.
     int shortening = kind == Workload.Kind.FILES ? 2 : 1;

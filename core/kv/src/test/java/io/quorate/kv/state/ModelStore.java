@@ -45,6 +45,7 @@ public final class ModelStore {
   private List<Change> stored = new ArrayList<>();
 
   private long compactRevision = -1;
+  private long skippedRevisions;
 
   /// The transactions that are prepared, by name.
   private final TreeMap<Bytes, Command.Prepare> prepared = new TreeMap<>();
@@ -68,7 +69,17 @@ public final class ModelStore {
   }
 
   public long revision() {
-    return states.size() - 1L;
+    return skippedRevisions + states.size() - 1;
+  }
+
+  /// Lets an empty store begin at a later revision, as a restore does.
+  void beginAt(long revision) {
+    skippedRevisions = revision - 1;
+    compactRevision = revision;
+  }
+
+  private TreeMap<Bytes, KeyValue> stateAt(long revision) {
+    return states.get(Math.toIntExact(revision - skippedRevisions));
   }
 
   long compactRevision() {
@@ -363,7 +374,7 @@ public final class ModelStore {
         responses.add(
             switch (op) {
               case KvOperation.Range range when range.revision() > 0 ->
-                  rangeOf(states.get((int) range.revision()), revisionNow(), range);
+                  rangeOf(stateAt(range.revision()), revisionNow(), range);
               case KvOperation.Range range -> rangeOf(keys, revisionNow(), range);
               case Command.Put put -> put(put);
               case Command.DeleteRange delete -> delete(delete);
@@ -414,9 +425,7 @@ public final class ModelStore {
       return KvError.FUTURE_REVISION;
     }
     long revision = request.revision() <= 0 ? current : request.revision();
-    return revision < compacted
-        ? KvError.COMPACTED
-        : rangeOf(states.get((int) revision), current, request);
+    return revision < compacted ? KvError.COMPACTED : rangeOf(stateAt(revision), current, request);
   }
 
   private static KvResponse.Range rangeOf(

@@ -3,6 +3,7 @@ package io.quorate.kv.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Age;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.Lease;
@@ -49,6 +50,11 @@ class RandomCommandsTest {
 
   private void compare(long seed, RandomRequests requests) throws MalformedSnapshotException {
     RandomGenerator random = new SplittableRandom(seed);
+    Age age = Age.of(seed);
+    if (!age.isYoung()) {
+      var _ = store.apply(new Command.SkipRevisions(age.revision()));
+      model.beginAt(age.revision());
+    }
     for (int i = 0; i < COMMANDS; i++) {
       Command command =
           switch (random.nextInt(36)) {
@@ -76,7 +82,9 @@ class RandomCommandsTest {
       }
     }
     checkTotals(0);
-    assertThat(model.revision()).as("most commands did something").isGreaterThan(COMMANDS / 3);
+    assertThat(model.revision())
+        .as("most commands did something")
+        .isGreaterThan(age.revision() + COMMANDS / 3);
   }
 
   /// Reads from a view that may be as old as you like.

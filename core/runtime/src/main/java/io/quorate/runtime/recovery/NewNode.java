@@ -177,16 +177,18 @@ public final class NewNode implements AutoCloseable {
   /// @param head the epoch and index of the last entry that the state covers, and the voters
   public void addGroup(long group, SnapshotHead head, StateMachine<?> state, EngineKind kind)
       throws IOException {
-    writeGroup(group, head, 0, state.view(), kind);
+    addGroup(group, head, 0, state.view(), kind);
   }
 
   /// As [#addGroup(long, long, StateMachine, EngineKind)], for a group whose clock continues.
   void addGroup(long group, long index, long millis, StateMachine.View state, EngineKind kind)
       throws IOException {
-    writeGroup(group, new SnapshotHead(EPOCH, index, founders), millis, state, kind);
+    addGroup(group, new SnapshotHead(EPOCH, index, founders), millis, state, kind);
   }
 
-  private void writeGroup(
+  /// As [#addGroup(long, SnapshotHead, StateMachine, EngineKind)], for a group whose clock
+  /// continues.
+  public void addGroup(
       long group, SnapshotHead head, long millis, StateMachine.View state, EngineKind kind)
       throws IOException {
     SnapshotContent.write(snapshots, group, new SnapshotMetadata(head, millis, 0), state, false);

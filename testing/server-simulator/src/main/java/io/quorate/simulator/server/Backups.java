@@ -3,6 +3,7 @@ package io.quorate.simulator.server;
 import io.quorate.backup.EtcdBackup;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.backup.Restore;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.wal.Identity;
 import io.quorate.wal.WalOptions;
 import io.quorate.wal.memory.MemoryDisk;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
 
 /// Saves backups of the default keyspace, and restores the cluster from the last one. What was
 /// written since is lost, and so are sessions, transactions and all other keyspaces.
@@ -53,6 +55,7 @@ final class Backups {
         server
             .core()
             .saveOwnState(
+                KeyspaceEntry.DEFAULT,
                 file,
                 () -> {
                   if (generation == world.testbed().generation()) {
@@ -63,7 +66,7 @@ final class Backups {
                 }));
   }
 
-  private static Path newFile() {
+  static Path newFile() {
     try {
       Path file = Files.createTempFile("simulated", ".db");
       file.toFile().deleteOnExit();
@@ -85,33 +88,41 @@ final class Backups {
   }
 
   private void restore(Path file) {
-    Collection<NodeId> founders = world.founders().voters();
-    Map<Long, List<String>> members = new TreeMap<>();
-    founders.forEach(each -> members.put(each.value(), List.of(SimulatedServer.url(each.value()))));
-    Map<NodeId, MemoryDisk> disks = new TreeMap<>();
     try (EtcdBackup backup = EtcdBackup.open(file)) {
-      for (NodeId founder : founders) {
-        MemoryDisk disk = new MemoryDisk();
-        var _ =
-            new Restore(
-                    backup,
-                    SimulatedServer.options(founder, world.world().settings().engine(), List.of()),
-                    0,
-                    _ -> {})
-                .run(
-                    disk,
-                    new WalOptions(_ -> {})
-                        .withSegmentBytes(world.world().settings().sizes().segmentBytes()),
-                    new Identity(
-                        SimulatedServer.CLUSTER, founder.value(), world.random().nextLong()),
-                    members);
-        disks.put(founder, disk.copy());
-      }
-      world.foundAnew(disks, values(backup));
+      world.foundAnew(
+          restoredDisks(world, Map.of(KeyspaceEntry.DEFAULT, backup), world.random()),
+          values(backup));
       world.count("restored");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /// The disks of the founders of a cluster after a restore that keeps revisions and history.
+  ///
+  /// @param backups by keyspace
+  static Map<NodeId, MemoryDisk> restoredDisks(
+      SimulatedCluster cluster, Map<String, EtcdBackup> backups, RandomGenerator random)
+      throws IOException {
+    Collection<NodeId> founders = cluster.founders().voters();
+    Map<Long, List<String>> members = new TreeMap<>();
+    founders.forEach(each -> members.put(each.value(), List.of(SimulatedServer.url(each.value()))));
+    Map<String, EtcdBackup> others = new TreeMap<>(backups);
+    Optional<EtcdBackup> first = Optional.ofNullable(others.remove(KeyspaceEntry.DEFAULT));
+    Map<NodeId, MemoryDisk> disks = new TreeMap<>();
+    for (NodeId founder : founders) {
+      MemoryDisk disk = new MemoryDisk();
+      var options = SimulatedServer.options(founder, cluster.settings.engine(), List.of());
+      var _ =
+          new Restore(first, Optional.empty(), others, options, 0, _ -> {})
+              .run(
+                  disk,
+                  new WalOptions(_ -> {}).withSegmentBytes(cluster.settings.sizes().segmentBytes()),
+                  new Identity(SimulatedServer.CLUSTER, founder.value(), random.nextLong()),
+                  members);
+      disks.put(founder, disk.copy());
+    }
+    return disks;
   }
 
   private static Map<String, String> values(EtcdBackup backup) throws IOException {

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 
 /// Simulates production servers. Clients write in sessions and in transactions over several
 /// keyspaces, while keyspaces are created and dropped, members are added and removed, and faults
-/// occur. Then all faults end, and the servers have to recover.
+/// occur. Then all faults end, and the servers have to recover. The run ends with a [FinalRestore].
 final class ServerWorld extends SimulatedCluster {
   private static final Rule DAMAGED_DISKS_ARE_REBUILT = new Rule("DamagedDisksAreRebuilt");
 
@@ -97,12 +97,12 @@ final class ServerWorld extends SimulatedCluster {
   /// @param prepare receives the trace before the run
   ServerWorld(Scenario scenario, boolean complete, List<Observer> more, Consumer<Trace> prepare) {
     super(
+        scenario.settings(),
         scenario.seed(),
         scenario.nodes(),
         scenario.workload() == Workload.Kind.PLACEMENT
             ? Tenants.founders(scenario)
             : Math.min(scenario.nodes(), Swarm.founders(scenario.seed())),
-        scenario.settings(),
         complete);
     this.scenario = scenario;
     this.more.addAll(more);
@@ -184,10 +184,13 @@ final class ServerWorld extends SimulatedCluster {
 
   SimulationResult run() {
     Optional<Failure> failure = Optional.empty();
+    int restoredKeyspaces = 0;
     try {
       live();
       recover();
-
+      if (quorumLoss.isEmpty()) {
+        restoredKeyspaces = FinalRestore.check(this);
+      }
     } catch (RuntimeException | Error e) {
       failure = Optional.of(Failure.of(e, world.time()));
     } finally {
@@ -198,12 +201,14 @@ final class ServerWorld extends SimulatedCluster {
     for (ProbeCounter counter : probes) {
       counter.reached().forEach((probe, count) -> reached.merge(probe, count, Long::sum));
     }
+    long requests = counts.values().stream().mapToLong(count -> count).sum();
+    count("keyspaces compared after a restore", restoredKeyspaces);
     return new SimulationResult(
         scenario,
         world.trace().hash(),
         world.events(),
         world.time(),
-        counts.values().stream().mapToLong(count -> count).sum(),
+        requests,
         counts,
         reached,
         quorumLoss,

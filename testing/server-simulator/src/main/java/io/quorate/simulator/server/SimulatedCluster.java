@@ -10,6 +10,11 @@ import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.StateMachine;
 import io.quorate.server.ServerCore;
+import io.quorate.server.cluster.Catalogue;
+import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.cluster.Member;
+import io.quorate.server.cluster.PlacementSettings;
+import io.quorate.server.cluster.UsedRevisions;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.simulator.event.Link;
 import io.quorate.simulator.invariant.Invariants;
@@ -17,11 +22,13 @@ import io.quorate.simulator.world.Application;
 import io.quorate.simulator.world.Machine;
 import io.quorate.simulator.world.NodeProcess;
 import io.quorate.simulator.world.Observer;
+import io.quorate.simulator.world.OldDisk;
 import io.quorate.simulator.world.ReplicatedGroup;
 import io.quorate.simulator.world.Settings;
 import io.quorate.simulator.world.World;
 import io.quorate.store.KvStateMachine;
 import io.quorate.store.StoreOptions;
+import io.quorate.wal.memory.MemoryDisk;
 import io.quorate.workloads.Cluster;
 import java.time.Duration;
 import java.util.List;
@@ -45,9 +52,16 @@ class SimulatedCluster implements Application, Cluster<Machine>, AutoCloseable {
   private final SimulatedClientProcess clientProcess;
   private Attributes usualLogin = Attributes.EMPTY;
 
+  /// A cluster at the age of its seed.
+  ///
   /// @param founders the number of first members; the other machines may join later
   /// @param complete whether to describe all events in the trace
   SimulatedCluster(long seed, int machines, int founders, Settings settings, boolean complete) {
+    this(settings.withAgeOf(seed), seed, machines, founders, complete);
+  }
+
+  /// A cluster at the age of its settings.
+  SimulatedCluster(Settings settings, long seed, int machines, int founders, boolean complete) {
     this.settings = settings;
     this.founders =
         Configuration.of(LongStream.rangeClosed(1, founders).mapToObj(NodeId::new).toList());
@@ -94,6 +108,35 @@ class SimulatedCluster implements Application, Cluster<Machine>, AutoCloseable {
   }
 
   // ---- Application
+
+  /// Further keyspaces begin at the old revision, too, unless the cluster version is pinned.
+  @Override
+  public Map<NodeId, MemoryDisk> oldDisks() {
+    boolean isPinned =
+        settings.upgrade() == Settings.Upgrade.PINNED
+            || settings.upgrade() == Settings.Upgrade.AFTER_RESTART;
+    ClusterState state =
+        new ClusterState(
+            founders.voters().stream()
+                .map(
+                    id -> Member.added(id.value(), List.of(SimulatedServer.url(id.value())), false))
+                .toList(),
+            new ClusterState().auth(),
+            new Catalogue(new TreeMap<>(), world.age().lastGroup()),
+            PlacementSettings.DEFAULT,
+            new UsedRevisions(new TreeMap<>(), isPinned ? 0 : world.age().revision()));
+    Map<NodeId, MemoryDisk> disks = new TreeMap<>();
+    for (NodeId founder : founders.voters()) {
+      disks.put(
+          founder,
+          new OldDisk(world, founder, founders)
+              .add(SimulatedServer.CLUSTER_GROUP, state)
+              .addKeyspace(SimulatedServer.DEFAULT_GROUP)
+              .addYoung(SimulatedServer.DECISIONS_GROUP)
+              .finish());
+    }
+    return disks;
+  }
 
   @Override
   public void start(NodeProcess node) {

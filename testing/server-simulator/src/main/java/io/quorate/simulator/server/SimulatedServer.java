@@ -32,6 +32,11 @@ final class SimulatedServer extends SimulatedScheduler {
   /// The group of the default keyspace.
   static final long DEFAULT_GROUP = Testbed.DEFAULT_GROUP;
 
+  /// The groups of the cluster state and of the decision log.
+  static final long CLUSTER_GROUP = 1;
+
+  static final long DECISIONS_GROUP = 3;
+
   /// Most values are only in files, which are often written, copied and deleted.
   static final StoreOptions SMALL_FILES = new StoreOptions(256, 1024, 4096, 6000, 0);
 

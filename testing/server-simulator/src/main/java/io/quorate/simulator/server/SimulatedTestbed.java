@@ -60,6 +60,11 @@ final class SimulatedTestbed implements Testbed {
   }
 
   @Override
+  public long firstRevision() {
+    return world.world().age().revision();
+  }
+
+  @Override
   public int generation() {
     return generation;
   }

@@ -15,6 +15,7 @@ import io.quorate.simulator.world.Machine;
 import io.quorate.simulator.world.NodeProcess;
 import io.quorate.simulator.world.Rule;
 import io.quorate.simulator.world.Settings;
+import io.quorate.wal.memory.MemoryDisk;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -81,6 +82,12 @@ final class AutoCluster extends SimulatedCluster {
 
   private boolean reaches(Host from, Host to) {
     return cutOff.contains(from) == cutOff.contains(to);
+  }
+
+  /// The servers found the cluster themselves, so only their clocks are old.
+  @Override
+  public Map<NodeId, MemoryDisk> oldDisks() {
+    return Map.of();
   }
 
   @Override

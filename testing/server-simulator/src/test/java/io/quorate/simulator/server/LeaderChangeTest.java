@@ -27,6 +27,7 @@ class LeaderChangeTest {
     assertThat(put).isNotDone();
     cluster.kill(leader);
 
-    assertThat(cluster.await(put).orElseThrow().revision()).isEqualTo(2);
+    assertThat(cluster.await(put).orElseThrow().revision())
+        .isEqualTo(cluster.world.age().revision() + 1);
   }
 }

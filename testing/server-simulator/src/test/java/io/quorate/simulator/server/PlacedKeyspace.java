@@ -112,7 +112,8 @@ final class PlacedKeyspace implements AutoCloseable {
                 .client(ClientRoute.DIRECT, new NodeId(member))
                 .inKeyspace(NAME)
                 .watchAsync(
-                    KeyRange.prefix(Bytes.utf8(prefix)), WatchOptions.DEFAULT.fromRevision(1)));
+                    KeyRange.prefix(Bytes.utf8(prefix)),
+                    WatchOptions.DEFAULT.fromRevision(cluster.world.age().revision())));
     follow(watch, seen);
     return seen;
   }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// (`docs/internals/planted-defects.md`).
 class PlantedServerDefectsTest {
   private static final List<String> SAMPLE =
-      List.of("watch-resumed-at-last-event", "reads-not-validated");
+      List.of("watch-resumed-at-last-event", "reads-not-validated", "page-index-packs-revisions");
 
   @TempDir private Path folder;
 

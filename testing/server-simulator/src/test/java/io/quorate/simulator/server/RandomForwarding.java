@@ -47,6 +47,7 @@ final class RandomForwarding {
   static void simulate(long seed, EngineName engine) {
     try (PlacedKeyspace keyspace = new PlacedKeyspace(seed, engine)) {
       new RandomForwarding(keyspace).run();
+      FinalRestore.check(keyspace.cluster);
     }
   }
 

@@ -72,6 +72,7 @@ final class RandomJoins implements AutoCloseable {
     try (RandomJoins run = new RandomJoins(seed, engine)) {
       run.found((run.hosts.size() - 1) / 2);
       run.serve();
+      FinalRestore.check(run.cluster); // the later phases destroy quorums
       run.refuse();
       run.strandKeyspace();
       run.loseMajority();

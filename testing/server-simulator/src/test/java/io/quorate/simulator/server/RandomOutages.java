@@ -84,6 +84,7 @@ final class RandomOutages implements AutoCloseable {
   static void simulate(long seed, int members, EngineName engine) {
     try (RandomOutages run = new RandomOutages(seed, members, engine)) {
       run.run();
+      FinalRestore.check(run.cluster);
     }
   }
 

@@ -39,6 +39,9 @@ public final class ServerDefectRun implements DefectSimulation {
 
   private static final String FOUNDING = "founding";
 
+  /// The same for [OldStartsTest#writeAndRestore].
+  private static final String BACKUP = "backup";
+
   /// The same for [LateFounder].
   private static final String LATE_FOUNDER = "late-founder";
 
@@ -92,6 +95,9 @@ public final class ServerDefectRun implements DefectSimulation {
     }
     if (name.equals(FOUNDING)) {
       return seed -> brokenRule(() -> RandomJoins.simulateFounding(seed, engine));
+    }
+    if (name.equals(BACKUP)) {
+      return seed -> brokenRule(() -> OldStartsTest.writeAndRestore(seed, engine));
     }
     if (name.equals(LATE_FOUNDER)) {
       return seed -> brokenRule(() -> LateFounder.simulate(seed, engine, seed % 2 == 0));

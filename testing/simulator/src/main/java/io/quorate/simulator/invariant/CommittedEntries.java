@@ -8,20 +8,26 @@ import java.util.List;
 final class CommittedEntries {
   private final List<Long> terms = new ArrayList<>();
 
+  /// A group that is founded from a snapshot begins with the last entry that this covers.
+  private long firstIndex = 1;
+
   /// The last entry, or [EntryId#NONE].
   EntryId last() {
-    return terms.isEmpty() ? EntryId.NONE : new EntryId(terms.getLast(), terms.size());
+    return terms.isEmpty() ? EntryId.NONE : new EntryId(terms.getLast(), lastIndex());
   }
 
   long lastIndex() {
-    return terms.size();
+    return firstIndex + terms.size() - 1;
   }
 
   long termAt(long index) {
-    return terms.get((int) index - 1);
+    return terms.get(Math.toIntExact(index - firstIndex));
   }
 
-  void add(long term) {
+  void add(long index, long term) {
+    if (terms.isEmpty()) {
+      firstIndex = index;
+    }
     terms.add(term);
   }
 }

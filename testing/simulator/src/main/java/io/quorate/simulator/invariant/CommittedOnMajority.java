@@ -83,7 +83,7 @@ final class CommittedOnMajority implements Observer.OnSubmit, Observer.OnRun {
             log.termAt(index),
             committed.termAt(index));
       } else {
-        committed.add(log.termAt(index));
+        committed.add(index, log.termAt(index));
         requireQuorum(member, new EntryId(log.termAt(index), index));
       }
     }

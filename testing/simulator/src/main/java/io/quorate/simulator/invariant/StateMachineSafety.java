@@ -8,10 +8,10 @@ import io.quorate.simulator.world.Member;
 import io.quorate.simulator.world.Observer;
 import io.quorate.simulator.world.Rule;
 import io.quorate.store.StoreStatus;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Raft's state machine safety: no two nodes apply different commands at the same index (figure 3).
@@ -22,7 +22,7 @@ final class StateMachineSafety implements Observer.OnApply, Observer.OnSubmit {
   private record Applied(Bytes command, long history) {}
 
   /// What was first applied at each index.
-  private final List<@Nullable Applied> applied = new ArrayList<>();
+  private final NavigableMap<Long, Applied> applied = new TreeMap<>();
 
   /// The hash of each replica. A replica that has loaded a snapshot has none before its next
   /// command, and continues from that of the others.
@@ -47,15 +47,13 @@ final class StateMachineSafety implements Observer.OnApply, Observer.OnSubmit {
 
   @Override
   public void onApply(Member member, long index, Bytes command, KvResult result) {
-    while (applied.size() <= index) {
-      applied.add(null);
-    }
+
     Long before = histories.getOrDefault(member, 0L);
-    long history = after(before == null ? historyBefore((int) index) : before, command, result);
+    long history = after(before == null ? historyBefore(index) : before, command, result);
     histories.put(member, history);
-    Applied other = applied.get((int) index);
+    Applied other = applied.get(index);
     if (other == null) {
-      applied.set((int) index, new Applied(command, history));
+      applied.put(index, new Applied(command, history));
     } else if (other.history != history || !other.command.equals(command)) {
       throw RULE.broken(
           other.command.equals(command)
@@ -66,14 +64,9 @@ final class StateMachineSafety implements Observer.OnApply, Observer.OnSubmit {
     }
   }
 
-  private long historyBefore(int index) {
-    for (int i = index - 1; i >= 0; i--) {
-      Applied earlier = applied.get(i);
-      if (earlier != null) {
-        return earlier.history;
-      }
-    }
-    return 0;
+  private long historyBefore(long index) {
+    Map.Entry<Long, Applied> earlier = applied.lowerEntry(index);
+    return earlier == null ? 0 : earlier.getValue().history;
   }
 
   private static long after(long history, Bytes command, KvResult result) {

@@ -163,6 +163,10 @@ public final class TraceFile {
           && !settings.has("upgrade")) {
         settings.put("upgrade", Settings.Upgrade.NONE.name());
       }
+      if (tree.at("/scenario/settings") instanceof ObjectNode settings
+          && !settings.has("ageSeed")) {
+        settings.put("ageSeed", 0);
+      }
       if (tree.at("/scenario/settings/sizes") instanceof ObjectNode sizes
           && !sizes.has("logMemoryBytes")) {
         sizes.put("logMemoryBytes", 0);

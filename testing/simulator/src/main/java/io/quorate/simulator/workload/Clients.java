@@ -34,6 +34,7 @@ public final class Clients {
       int count,
       int perSecond) {
     this.group = group;
+    this.compacted = group.firstRevision() == 1 ? 0 : group.firstRevision();
     this.realTimeOrder = new RealTimeOrder(() -> world.time().toNanos());
     this.history = history;
     this.writes = writes;

@@ -40,6 +40,11 @@ final class HugeCommands implements Workload {
   private int writes;
 
   @Override
+  public void useIdsAfter(long id) {
+    lastLease = id;
+  }
+
+  @Override
   public Behaviour client() {
     return this::next;
   }
@@ -89,7 +94,7 @@ final class HugeCommands implements Workload {
 
   /// The models of the keys know no leases. Each read is checked when it ends.
   @Override
-  public void check(HistoryRecorder history) {}
+  public void check(HistoryRecorder history, long firstRevision) {}
 
   @Override
   public void checkStaleReads(HistoryRecorder history) {}

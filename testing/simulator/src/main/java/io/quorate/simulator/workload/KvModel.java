@@ -21,6 +21,12 @@ import java.util.stream.Collectors;
 final class KvModel implements Specification<KvModel.State> {
   private static final int SHOWN_MAX = 20;
 
+  private final long firstRevision;
+
+  KvModel(long firstRevision) {
+    this.firstRevision = firstRevision;
+  }
+
   /// @param pairs sorted by key
   record State(long revision, List<KeyValue> pairs) {
     @Override
@@ -37,7 +43,7 @@ final class KvModel implements Specification<KvModel.State> {
 
   @Override
   public State initial() {
-    return new State(1, List.of());
+    return new State(firstRevision, List.of());
   }
 
   @Override

@@ -45,6 +45,11 @@ final class LongKeys implements Workload {
   }
 
   @Override
+  public void useIdsAfter(long id) {
+    lastLease = id;
+  }
+
+  @Override
   public Behaviour client() {
     return this::next;
   }
@@ -97,7 +102,7 @@ final class LongKeys implements Workload {
 
   /// The models of the keys know no leases. Each read is checked when it ends.
   @Override
-  public void check(HistoryRecorder history) {}
+  public void check(HistoryRecorder history, long firstRevision) {}
 
   @Override
   public void checkStaleReads(HistoryRecorder history) {}

@@ -30,7 +30,7 @@ final class Registers implements Workload {
   }
 
   @Override
-  public void check(HistoryRecorder history) {
+  public void check(HistoryRecorder history, long firstRevision) {
     Linearizability.require(
         new KeyValue(Nil.NIL, NilResult.ABSENT),
         RecordedRequest.operations(history, Registers::operation));

@@ -111,7 +111,7 @@ final class SessionReads implements Workload {
   }
 
   @Override
-  public void check(HistoryRecorder history) {
+  public void check(HistoryRecorder history, long firstRevision) {
     for (ReadLevel level : levels) {
       level.require(operations(history, level));
     }

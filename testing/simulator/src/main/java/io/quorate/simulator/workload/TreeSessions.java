@@ -55,13 +55,18 @@ final class TreeSessions implements Workload {
   }
 
   @Override
+  public void useIdsAfter(long id) {
+    sessions = id;
+  }
+
+  @Override
   public Behaviour client() {
     return new TreeClient();
   }
 
   /// The answers were checked when they came.
   @Override
-  public void check(HistoryRecorder history) {}
+  public void check(HistoryRecorder history, long firstRevision) {}
 
   /// Requires that values grow with the zxids.
   private static void add(String what, NavigableMap<Long, Long> values, long zxid, long value) {

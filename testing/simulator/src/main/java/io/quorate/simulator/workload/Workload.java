@@ -18,12 +18,16 @@ public interface Workload {
     Request next(String tag, RandomGenerator random);
   }
 
+  /// Numbers its leases and sessions after this id. Called before there are clients.
+  default void useIdsAfter(long id) {}
+
   /// Creates another client.
   Behaviour client();
 
   /// Checks all answers when no more requests are sent.
-  default void check(HistoryRecorder history) {
-    Linearizability.require(new KvModel(), RecordedRequest.operations(history, KvModel::operation));
+  default void check(HistoryRecorder history, long firstRevision) {
+    Linearizability.require(
+        new KvModel(firstRevision), RecordedRequest.operations(history, KvModel::operation));
   }
 
   /// Checks the reads that accept a stale state.

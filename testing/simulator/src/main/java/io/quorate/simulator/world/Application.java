@@ -4,7 +4,9 @@ import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.StateMachine;
+import io.quorate.wal.memory.MemoryDisk;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Software that runs on every node and decides which groups exist, as a server does. A cluster
@@ -21,6 +23,11 @@ public interface Application {
   /// Makes an empty state machine for a group, to read what is on a damaged disk.
   default Optional<StateMachine<?>> stateMachine(long group) {
     return Optional.empty();
+  }
+
+  /// The disks with which the founders of an old cluster begin; see [OldDisk].
+  default Map<NodeId, MemoryDisk> oldDisks() {
+    return Map.of();
   }
 
   /// Creates the observers of one group, which see it from the start.

@@ -39,7 +39,7 @@ final class Clock {
     return present.ownTime(queue.now());
   }
 
-  /// The wall clock's time, in nanoseconds since the simulation began.
+  /// The wall clock's time, in nanoseconds since 1970.
   long wall() {
     return monotonic() + skew;
   }

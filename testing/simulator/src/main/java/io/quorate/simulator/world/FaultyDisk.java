@@ -81,7 +81,7 @@ public final class FaultyDisk {
   }
 
   /// Whether any byte of a state file is altered at present.
-  boolean hasDamagedValues() {
+  public boolean hasDamagedValues() {
     damagedValues.entrySet().removeIf(each -> !isThere(each.getKey(), each.getValue()));
     return !damagedValues.isEmpty();
   }

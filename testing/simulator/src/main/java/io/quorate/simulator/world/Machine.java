@@ -1,5 +1,6 @@
 package io.quorate.simulator.world;
 
+import io.quorate.bytes.system.Age;
 import io.quorate.protocol.NodeId;
 import io.quorate.simulator.event.EventQueue;
 import io.quorate.simulator.event.Trace;
@@ -8,6 +9,8 @@ import io.quorate.wal.DamagedLogException;
 import io.quorate.wal.DiskFailureException;
 import io.quorate.wal.memory.MemoryDisk;
 import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
@@ -66,6 +69,9 @@ public final class Machine {
   private boolean hasRebuiltDisk;
   private int priority;
   private long startedAt;
+
+  /// The time of the next process at its start. Only the first one has been running for long.
+  private long uptimeNanos;
 
   Machine(
       NodeId id,
@@ -163,6 +169,11 @@ public final class Machine {
     return priority;
   }
 
+  void setClocks(Age age) {
+    uptimeNanos = age.uptime().toNanos();
+    pace.shiftWallClock(Duration.between(Instant.EPOCH, age.date()).toNanos());
+  }
+
   /// How fast it works.
   public Pace pace() {
     return pace;
@@ -197,7 +208,8 @@ public final class Machine {
     if (process().isPresent() || absent) {
       return;
     }
-    startedAt = pace.monotonic();
+    startedAt = pace.monotonic() - uptimeNanos;
+    uptimeNanos = 0;
     checkStoredStates();
     reportedDamage |= hasGivenUpState();
     disk.processStarts(reportedDamage);

@@ -95,7 +95,7 @@ public final class Pace {
     return clock.monotonic();
   }
 
-  /// The wall clock, in nanoseconds since the simulation began. Nodes do not see it.
+  /// The wall clock, in nanoseconds since 1970. Nodes do not see it.
   public long wallClock() {
     return clock.wall();
   }

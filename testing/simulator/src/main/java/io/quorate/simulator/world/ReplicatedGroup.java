@@ -34,6 +34,7 @@ public final class ReplicatedGroup {
   private final EngineKind engine;
   private final Configuration founders;
   private final boolean managed;
+  private final long firstRevision;
   private final List<Member> members = new ArrayList<>();
   private final Placements placements = new Placements();
   private boolean dropped;
@@ -44,11 +45,13 @@ public final class ReplicatedGroup {
 
   /// @param founders its first voters; other nodes join later
   /// @param managed whether an [Application] changes its members
-  ReplicatedGroup(long number, EngineKind engine, Configuration founders, boolean managed) {
+  ReplicatedGroup(
+      long number, EngineKind engine, Configuration founders, boolean managed, long firstRevision) {
     this.number = number;
     this.engine = engine;
     this.founders = founders;
     this.managed = managed;
+    this.firstRevision = firstRevision;
   }
 
   /// Tells the observers of this group of an event.
@@ -62,6 +65,11 @@ public final class ReplicatedGroup {
 
   public long number() {
     return number;
+  }
+
+  /// The revision before its first write, unless an [Application] has created it.
+  public long firstRevision() {
+    return firstRevision;
   }
 
   EngineKind engine() {

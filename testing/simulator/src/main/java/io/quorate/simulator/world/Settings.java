@@ -1,5 +1,6 @@
 package io.quorate.simulator.world;
 
+import io.quorate.bytes.system.Age;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.EngineOptions;
 import io.quorate.protocol.multipaxos.Quorums;
@@ -20,6 +21,7 @@ import java.util.concurrent.Executor;
 /// @param leaseDriftPerMille the clock drift that read leases allow for; 0 disables leases
 /// @param quiesces whether idle groups quiesce
 /// @param upgrade when the cluster version rises
+/// @param ageSeed gives the [Age] at which the cluster begins; 0 for a new cluster
 public record Settings(
     EngineName engine,
     Quorums quorums,
@@ -27,7 +29,8 @@ public record Settings(
     Sizes sizes,
     int leaseDriftPerMille,
     boolean quiesces,
-    Upgrade upgrade) {
+    Upgrade upgrade,
+    long ageSeed) {
   /// When the cluster version rises from 0.4 to the latest one.
   public enum Upgrade {
     /// The nodes do not negotiate it, so it stays. Whole servers take this as [#AT_START].
@@ -117,7 +120,7 @@ public record Settings(
     }
   }
 
-  /// With [Upgrade#NONE].
+  /// A new cluster with [Upgrade#NONE].
   public Settings(
       EngineName engine,
       Quorums quorums,
@@ -125,12 +128,18 @@ public record Settings(
       Sizes sizes,
       int leaseDriftPerMille,
       boolean quiesces) {
-    this(engine, quorums, times, sizes, leaseDriftPerMille, quiesces, Upgrade.NONE);
+    this(engine, quorums, times, sizes, leaseDriftPerMille, quiesces, Upgrade.NONE, 0);
   }
 
   /// A copy whose cluster version rises at another time.
   public Settings withUpgrade(Upgrade other) {
-    return new Settings(engine, quorums, times, sizes, leaseDriftPerMille, quiesces, other);
+    return new Settings(
+        engine, quorums, times, sizes, leaseDriftPerMille, quiesces, other, ageSeed);
+  }
+
+  /// A copy whose cluster begins at the [Age] of this seed.
+  public Settings withAgeOf(long seed) {
+    return new Settings(engine, quorums, times, sizes, leaseDriftPerMille, quiesces, upgrade, seed);
   }
 
   /// A copy with another [Sizes#logMemoryBytes].
@@ -144,22 +153,26 @@ public record Settings(
             sizes.segmentBytes,
             sizes.snapshotBytes,
             bytes);
-    return new Settings(engine, quorums, times, other, leaseDriftPerMille, quiesces, upgrade);
+    return new Settings(
+        engine, quorums, times, other, leaseDriftPerMille, quiesces, upgrade, ageSeed);
   }
 
   /// A copy with another engine.
   public Settings withEngine(EngineName other) {
-    return new Settings(other, quorums, times, sizes, leaseDriftPerMille, quiesces, upgrade);
+    return new Settings(
+        other, quorums, times, sizes, leaseDriftPerMille, quiesces, upgrade, ageSeed);
   }
 
   /// A copy with other quorums.
   public Settings withQuorums(Quorums other) {
-    return new Settings(engine, other, times, sizes, leaseDriftPerMille, quiesces, upgrade);
+    return new Settings(
+        engine, other, times, sizes, leaseDriftPerMille, quiesces, upgrade, ageSeed);
   }
 
   /// A copy with other times.
   public Settings withTimes(Times other) {
-    return new Settings(engine, quorums, other, sizes, leaseDriftPerMille, quiesces, upgrade);
+    return new Settings(
+        engine, quorums, other, sizes, leaseDriftPerMille, quiesces, upgrade, ageSeed);
   }
 
   public Duration electionTimeout() {

@@ -1,5 +1,6 @@
 package io.quorate.simulator.world;
 
+import io.quorate.bytes.system.Age;
 import io.quorate.kv.HashResult;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Engine;
@@ -41,7 +42,7 @@ import java.util.stream.LongStream;
 /// A simulated cluster: its machines, the network between them, and the groups that the nodes host.
 /// Everything random comes from one seed.
 public final class World {
-  private static final long CLUSTER = 77;
+  static final long CLUSTER = 77;
 
   /// The number of the second group. Others follow.
   private static final long OTHER_GROUPS = 1000;
@@ -57,6 +58,8 @@ public final class World {
   private final List<Machine> machines = new ArrayList<>();
   private final List<ReplicatedGroup> groups = new ArrayList<>();
   private final Optional<Application> application;
+  private final Age age;
+  private boolean isFounded;
   private boolean healed;
 
   /// Creates a cluster with one group.
@@ -87,6 +90,7 @@ public final class World {
       Optional<Application> application) {
     this.application = application;
     this.settings = settings;
+    this.age = Age.of(settings.ageSeed());
     boolean isAtStart = application.isPresent() && settings.upgrade() == Settings.Upgrade.NONE;
     this.versions =
         new ClusterVersions(
@@ -108,6 +112,7 @@ public final class World {
               network,
               this::startProcess,
               this.observers);
+      machine.setClocks(age);
       machines.add(machine);
     }
     network.linkAll(machines);
@@ -115,7 +120,13 @@ public final class World {
 
   private ReplicatedGroup add(
       long number, EngineKind engine, Configuration founders, Observers all) {
-    ReplicatedGroup group = new ReplicatedGroup(number, engine, founders, application.isPresent());
+    ReplicatedGroup group =
+        new ReplicatedGroup(
+            number,
+            engine,
+            founders,
+            application.isPresent(),
+            isFounded ? Age.YOUNG.revision() : age.revision());
     for (Machine machine : machines) {
       Member member = new Member(machine, group, all);
       group.add(member);
@@ -135,7 +146,23 @@ public final class World {
   }
 
   public void start() {
+    if (!isFounded && !age.isYoung()) {
+      Map<NodeId, MemoryDisk> disks =
+          application.map(Application::oldDisks).orElseGet(this::oldDisks);
+      disks.forEach((id, disk) -> machine(Math.toIntExact(id.value())).disk().replace(disk));
+    }
+    isFounded = true;
     machines.forEach(Machine::start);
+  }
+
+  private Map<NodeId, MemoryDisk> oldDisks() {
+    Map<NodeId, MemoryDisk> disks = new LinkedHashMap<>();
+    for (NodeId id : members.voters()) {
+      OldDisk disk = new OldDisk(this, id, members);
+      groups.stream().filter(group -> group.founders().isMember(id)).forEach(disk::addKeyspace);
+      disks.put(id, disk.finish());
+    }
+    return disks;
   }
 
   public void advance(Duration time) {
@@ -211,7 +238,7 @@ public final class World {
         (healthy().isEmpty() ? machines : healthy()).stream().map(Machine::id).toList();
     ReplicatedGroup group =
         add(
-            OTHER_GROUPS + groups.size(),
+            Math.max(OTHER_GROUPS, age.id()) + groups.size(),
             EngineKind.of(engine),
             Configuration.of(able.subList(0, Math.min(founders, able.size()))),
             new Observers(observers));
@@ -347,6 +374,12 @@ public final class World {
 
   public Trace trace() {
     return trace;
+  }
+
+  /// The age of the machines, and of the groups that exist from the start.
+  @SuppressWarnings("exports") // for the simulator of servers
+  public Age age() {
+    return age;
   }
 
   public Settings settings() {

@@ -126,25 +126,26 @@ public final class DefectScenarios {
     Settings.Sizes sizes = Settings.TIGHT.sizes();
     int clients = numbers.get("clients");
     return new Settings(
-        engine,
-        Settings.TIGHT.quorums(),
-        new Settings.Times(
-            numbers.get("election"),
-            numbers.get("heartbeat"),
-            times.requestMillis(),
-            times.sessionIdleMillis()),
-        new Settings.Sizes(
-            Math.max(sizes.requestsMax(), clients),
-            numbers.get("open-sessions"),
-            numbers.get("append"),
-            numbers.get("window"),
-            Math.max(sizes.segmentBytes(), clients * SEGMENT_BYTES_PER_CLIENT),
-            numbers.get("snapshot"),
-            numbers.get("log-memory")),
-        numbers.get("lease"),
-        numbers.is("quiesces"),
-        numbers.is("upgrade") || numbers.get("moving") > 0
-            ? Settings.Upgrade.AT_START
-            : Settings.Upgrade.NONE);
+            engine,
+            Settings.TIGHT.quorums(),
+            new Settings.Times(
+                numbers.get("election"),
+                numbers.get("heartbeat"),
+                times.requestMillis(),
+                times.sessionIdleMillis()),
+            new Settings.Sizes(
+                Math.max(sizes.requestsMax(), clients),
+                numbers.get("open-sessions"),
+                numbers.get("append"),
+                numbers.get("window"),
+                Math.max(sizes.segmentBytes(), clients * SEGMENT_BYTES_PER_CLIENT),
+                numbers.get("snapshot"),
+                numbers.get("log-memory")),
+            numbers.get("lease"),
+            numbers.is("quiesces"))
+        .withUpgrade(
+            numbers.is("upgrade") || numbers.get("moving") > 0
+                ? Settings.Upgrade.AT_START
+                : Settings.Upgrade.NONE);
   }
 }

@@ -20,7 +20,7 @@ public final class WallClocks implements Observer {
     MACHINES.put(member.id(), member.machine());
   }
 
-  /// The wall clock of the node's machine, in nanoseconds since the simulation began.
+  /// The wall clock of the node's machine, in nanoseconds since 1970.
   public static long now(NodeId node) {
     return Objects.requireNonNull(MACHINES.get(node)).pace().wallClock();
   }

@@ -57,7 +57,7 @@ class LinearizabilityTest {
         case Request.EarlierRead _ -> {} // not part of the history that is judged here
       }
     }
-    assertThatCode(() -> workload.check(history)).doesNotThrowAnyException();
+    assertThatCode(() -> workload.check(history, 1)).doesNotThrowAnyException();
   }
 
   @ParameterizedTest
@@ -70,7 +70,7 @@ class LinearizabilityTest {
     late.answered(before);
     write(PUT);
     RecordedRequest.linearizable(history, 2, new KvOperation.Range(key())).answered(before);
-    assertThatThrownBy(() -> kind.make().check(history))
+    assertThatThrownBy(() -> kind.make().check(history, 1))
         .isInstanceOf(Violation.class)
         .hasMessageContaining("fits nowhere")
         .hasMessageContaining("process 2");
@@ -82,7 +82,8 @@ class LinearizabilityTest {
     RecordedRequest read = RecordedRequest.linearizable(history, 2, new KvOperation.Range(key()));
     read.answered((KvResponse.Range) new KvStore().range(new KvOperation.Range(key())));
     Violation violation =
-        catchThrowableOfType(Violation.class, () -> Workload.Kind.REGISTERS.make().check(history));
+        catchThrowableOfType(
+            Violation.class, () -> Workload.Kind.REGISTERS.make().check(history, 1));
     ClientOperation last =
         ClientOperation.timed(history, violation.example().orElseThrow(), 1).getLast();
     assertThat(last.client()).isEqualTo(2);
@@ -96,7 +97,7 @@ class LinearizabilityTest {
     KvResponse.Range before = (KvResponse.Range) store.range(new KvOperation.Range(key()));
     write(PUT);
     read.answered(before);
-    assertThatCode(() -> keys.check(history)).doesNotThrowAnyException();
+    assertThatCode(() -> keys.check(history, 1)).doesNotThrowAnyException();
   }
 
   @Test
@@ -105,7 +106,7 @@ class LinearizabilityTest {
     writes.call(1, PUT, command);
     KvResponse response = (KvResponse) store.apply(PUT);
     KvResponse.Range seen = read(new KvOperation.Range(key()));
-    assertThatThrownBy(() -> keys.check(history))
+    assertThatThrownBy(() -> keys.check(history, 1))
         .as("not in the log")
         .isInstanceOf(Violation.class);
 
@@ -114,7 +115,7 @@ class LinearizabilityTest {
     loggedWrites.call(1, PUT, command);
     loggedWrites.onApply(ANY, 1, command, response);
     RecordedRequest.linearizable(logged, 2, new KvOperation.Range(key())).answered(seen);
-    assertThatCode(() -> keys.check(logged)).doesNotThrowAnyException();
+    assertThatCode(() -> keys.check(logged, 1)).doesNotThrowAnyException();
   }
 
   /// Otherwise it would seem to come after writes that are missing in the history.
@@ -125,7 +126,7 @@ class LinearizabilityTest {
     writes.end();
     var _ = store.apply(PUT);
     writes.onApply(ANY, 2, command, (KvResponse) store.apply(PUT));
-    assertThatCode(() -> keys.check(history)).doesNotThrowAnyException();
+    assertThatCode(() -> keys.check(history, 1)).doesNotThrowAnyException();
   }
 
   private static Bytes key() {

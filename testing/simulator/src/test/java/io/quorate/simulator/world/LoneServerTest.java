@@ -34,7 +34,7 @@ class LoneServerTest {
   @ValueSource(longs = {1, 3, 7, 8, 53})
   void each_start_succeeds_after_one_damaged_byte(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
-    World world = new World(seed, 1, Settings.TIGHT, false, List.of());
+    World world = new World(seed, 1, Settings.TIGHT.withAgeOf(seed), false, List.of());
     Machine machine = world.machine(1);
     machine.start();
     world.await("there is a leader", SOON, () -> world.leader().isPresent());

@@ -97,7 +97,7 @@ public final class LostValues {
                 isLogShort ? tight.snapshotBytes() : LONG_LOG),
             0,
             false);
-    this.world = new World(seed, 4, settings, false, List.of());
+    this.world = new World(seed, 4, settings.withAgeOf(seed), false, List.of());
     Observer.OnApply sameResults = this::applied;
     this.group = world.create(settings.engine(), 3, List.of(sameResults, lacking));
     this.random = world.newRandom("lost values");

@@ -25,7 +25,8 @@ public final class StoppedLearner {
 
   /// @throws Violation if the group loses its majority
   public static void run(long seed, EngineName engine, Story story) {
-    World world = new World(seed, 5, Settings.TIGHT.withEngine(engine), false, List.of());
+    World world =
+        new World(seed, 5, Settings.TIGHT.withEngine(engine).withAgeOf(seed), false, List.of());
     try {
       world.start();
       ReplicatedGroup group = world.create(engine, story == Story.TWO_VOTERS ? 2 : 3, List.of());

@@ -108,7 +108,9 @@ final class KeyspaceWatches extends TestbedWorkload {
     private void receive(WatchResult result) {
       countAnswer("watched");
       switch (result) {
-        case WatchResult.Compacted(long next) when isAtBeginningOfChurn() -> lastRevision = next;
+        case WatchResult.Compacted(long next)
+            when isAtBeginningOfChurn() || isAtBeginningOfOldCluster(next) ->
+            lastRevision = next;
         case WatchResult.Compacted(long next) -> {
           testbed.require(
               ALL_CHANGES, testbed.generation() > 0, "nobody has compacted to %d", next);
@@ -126,6 +128,12 @@ final class KeyspaceWatches extends TestbedWorkload {
     /// The keyspace skips the revisions of the former ones with its name, before its first write.
     private boolean isAtBeginningOfChurn() {
       return keyspace.equals(KeyspaceChurn.KEYSPACE) && lastRevision == FIRST_REVISION;
+    }
+
+    /// An old cluster has no history up to its first revision, and neither have its backups.
+    private boolean isAtBeginningOfOldCluster(long compacted) {
+      return compacted == testbed.firstRevision()
+          && (lastRevision < compacted || testbed.generation() > 0);
     }
 
     private void check(long revision, List<WatchEvent> events) {

@@ -19,6 +19,9 @@ public interface Testbed {
   /// A new client of a random running server. Its calls break only if the server exits.
   EtcdClient directClient();
 
+  /// The revision of the default keyspace before the first write to the first cluster.
+  long firstRevision();
+
   /// How often the cluster has been wiped or restored.
   int generation();
 

@@ -76,7 +76,7 @@ final class LeaseGroup implements Application {
 
   /// @param nodes of which the first three are voters
   LeaseGroup(long seed, int nodes, EngineName engine) {
-    world = new World(seed, nodes, SETTINGS.withEngine(engine), false, this);
+    world = new World(seed, nodes, SETTINGS.withEngine(engine).withAgeOf(seed), false, this);
     rules = new LeaseRules(world);
     random = world.newRandom("leases");
     loseMessages(0);
