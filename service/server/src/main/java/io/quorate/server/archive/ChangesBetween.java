@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class ChangesBetween extends AbstractIterator<KeyValue> {
   private final List<Changes> states;
   private final long last;
+  private final Runnable onLoss;
   private Iterator<Change> changes = Collections.emptyIterator();
 
   /// The revision with which [#changes] end.
@@ -24,7 +25,9 @@ final class ChangesBetween extends AbstractIterator<KeyValue> {
   private boolean isCompacted;
 
   /// @param states the oldest first
-  ChangesBetween(List<Changes> states, long after, long last) {
+  /// @param onLoss runs if the files of compacted changes were reclaimed
+  ChangesBetween(List<Changes> states, long after, long last, Runnable onLoss) {
+    this.onLoss = onLoss;
     this.states = states;
     this.reached = after;
     this.last = last;
@@ -38,6 +41,7 @@ final class ChangesBetween extends AbstractIterator<KeyValue> {
       if (!isCompacted) {
         throw e; // the next call may find the changes in the files that have replaced these
       }
+      onLoss.run();
       throw Status.OUT_OF_RANGE
           .withDescription(
               "quorate: the changes are compacted, and this member has reclaimed their disk space")

@@ -55,12 +55,7 @@ final class FollowedReplica {
         Math.min(Integer.toUnsignedLong(request.getKeepMillis()), KEEP_MAX.toMillis());
     expiresAt = scheduler.nanoTime() + Duration.ofMillis(keepMillis).toNanos();
     if (!reader.keepAfter(request.getArchivedRevision())) {
-      LOG.warn(
-          "keyspace {}: reclaimed the disk space of compacted changes that the archive {} has not"
-              + " stored since revision {}. The archive gets a gap; see the archiver's log",
-          keyspace.entry().name(),
-          request.getArchive(),
-          request.getArchivedRevision());
+      warnOfLoss(keyspace, request.getArchive(), request.getArchivedRevision());
     }
     KeyspacePosition.Builder position =
         KeyspacePosition.newBuilder()
@@ -75,6 +70,16 @@ final class FollowedReplica {
           .forEach(lease -> position.addLeasesBuilder().setId(lease.id()).setTtl(lease.ttl()));
     }
     return position.build();
+  }
+
+  /// From any thread.
+  static void warnOfLoss(Keyspace keyspace, String archive, long revision) {
+    LOG.warn(
+        "keyspace {}: reclaimed the disk space of compacted changes that the archive {} has not"
+            + " stored since revision {}. The archive gets a gap; see the archiver's log",
+        keyspace.entry().name(),
+        archive,
+        revision);
   }
 
   /// The oldest first.

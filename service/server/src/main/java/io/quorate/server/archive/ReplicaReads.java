@@ -176,7 +176,10 @@ public final class ReplicaReads {
                       new ChangesBetween(
                           states(new Key(request.getGroup(), request.getArchive()), store),
                           request.getAfterRevision(),
-                          last),
+                          last,
+                          () ->
+                              FollowedReplica.warnOfLoss(
+                                  keyspace, request.getArchive(), request.getAfterRevision())),
                   outcome -> continueRead(outcome, changes -> send(pagesOf(changes, last))));
         }
       }

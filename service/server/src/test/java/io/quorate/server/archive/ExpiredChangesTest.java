@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /// An archiver whose files were reclaimed.
 class ExpiredChangesTest {
   private final Changes expired = new Changes(new ExpiredLog(), 10, -1);
+  private int losses;
 
   private static final class ExpiredLog implements ChangeLog.View {
     @Override
@@ -46,14 +47,17 @@ class ExpiredChangesTest {
 
   @Test
   void compacted_changes_are_out_of_range() {
-    assertThatThrownBy(new ChangesBetween(List.of(expired, compactedAt(10)), 5, 20)::next)
+    assertThatThrownBy(
+            new ChangesBetween(List.of(expired, compactedAt(10)), 5, 20, () -> losses++)::next)
         .hasMessageStartingWith("OUT_OF_RANGE");
+    assertThat(losses).isEqualTo(1);
   }
 
   @Test
   void changes_that_may_be_in_new_files_are_worth_a_retry() {
-    assertThatThrownBy(new ChangesBetween(List.of(expired), 5, 10)::next)
+    assertThatThrownBy(new ChangesBetween(List.of(expired), 5, 10, () -> losses++)::next)
         .isInstanceOf(ExpiredViewException.class);
+    assertThat(losses).isZero();
   }
 
   @Test
