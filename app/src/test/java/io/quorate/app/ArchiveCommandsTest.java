@@ -188,6 +188,7 @@ class ArchiveCommandsTest {
     server.run(0, "archive key @key --rotate");
     server.await("archive verify " + ARCHIVE, "compared with the next base: 3");
     assertThat(server.run(1, "archive list @archive --key-file @old")).contains("lacks");
+    server.run(0, "archive extract @archive @old.db --key-file @old --at " + before);
 
     String rotated = Files.readString(folder.resolve("key"));
     server.run(0, "archive key @other");
@@ -241,7 +242,10 @@ class ArchiveCommandsTest {
     server.awaitPoint();
     server.run(0, "archive list --json " + ARCHIVE);
     assertThat(server.json()).hasSize(2);
-    server.ask(0, "keyspace restore look %s --from red --at latest".formatted(ARCHIVE));
+    String latest = server.json().get(1).get("timeline").asString();
+    String restore = "keyspace restore look %s --from red --at latest".formatted(ARCHIVE);
+    assertThat(server.ask(1, restore)).contains("--timeline", latest, "keys: 4", "keys: 3");
+    server.ask(0, restore + " --timeline " + latest);
     assertThat(server.keys("look")).isEqualTo("owner red");
     server.logIn("ann:a");
     assertThat(server.keys("red")).isEqualTo("owner red");
@@ -362,7 +366,7 @@ class ArchiveCommandsTest {
                   bytes.add(result instanceof Bytes read ? read.length() : 0);
                   return result;
                 });
-    new Extraction(catalog(counting).keyspaceAt(keyspace, Catalog.LATEST), _ -> {})
+    new Extraction(catalog(counting).keyspaceAt(keyspace, Catalog.LATEST), false, _ -> {})
         .writeKeys(folder.resolve("one.db"));
     return bytes.sum();
   }

@@ -15,6 +15,8 @@ import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /// Every later release must read the sample of each format of archives. It has its key beside it.
 class StoredArchiveTest {
@@ -25,14 +27,23 @@ class StoredArchiveTest {
 
   @TempDir private Path folder;
 
-  private static Path sample(int format) {
-    return SAMPLES.resolve("archive-%d.zip".formatted(format));
+  /// The present format comes last.
+  private static final List<String> FORMATS = List.of("1", "1-with-appendix");
+
+  private static Path sample(String format) {
+    return SAMPLES.resolve("archive-%s.zip".formatted(format));
   }
 
   @Test
-  void the_first_format_is_restored() throws IOException {
+  void the_present_format_has_a_sample() {
+    assertThat(FORMATS.getLast()).startsWith(Integer.toString(Archive.VERSION));
+  }
+
+  @ParameterizedTest
+  @FieldSource("FORMATS")
+  void each_format_is_restored(String format) throws IOException {
     try (ArchivedServer server = new ArchivedServer(folder)) {
-      unpack(sample(1));
+      unpack(sample(format));
       assertThat(server.run(0, "archive verify " + ARCHIVE)).contains("intact");
       server.ask(0, "keyspace restore dropped %s --at latest".formatted(ARCHIVE));
       assertThat(server.keys("dropped")).isEqualTo("gone 1");
@@ -52,7 +63,7 @@ class StoredArchiveTest {
   @RewriteTask
   @Test
   void writes_the_sample_of_a_new_format() throws IOException {
-    if (Files.exists(sample(Archive.VERSION))) {
+    if (Files.exists(sample(FORMATS.getLast()))) {
       return;
     }
     try (ArchivedServer server = new ArchivedServer(folder)) {
@@ -84,7 +95,7 @@ class StoredArchiveTest {
       server.ask(0, "del first --keyspace blue");
       server.awaitPoint();
     }
-    pack(sample(Archive.VERSION));
+    pack(sample(FORMATS.getLast()));
   }
 
   private void pack(Path zip) throws IOException {

@@ -10,6 +10,8 @@ import io.quorate.cli.archive.ChosenPoint;
 import io.quorate.cli.archive.PointFlags;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,7 +25,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "",
       "It needs no cluster. 'quorate restore' founds a cluster from the file, and 'quorate keyspace"
-          + " restore' loads one keyspace from it. Without --at, it takes the latest point. The"
+          + " restore' loads one keyspace from it. Without --at, it takes the latest point; if the"
+          + " archive has several timelines, that needs --timeline. The"
           + " directory of the file needs room for twice its size."
     },
     footer = {
@@ -46,13 +49,6 @@ final class ExtractCommand extends ArchiveReading {
       description = "Only this keyspace, with the users.")
   private @Nullable String keyspace;
 
-  @Option(
-      names = "--allow-partial",
-      description =
-          "Also take a point that lacks keyspaces. They come from earlier points, so transactions over"
-              + " keyspaces may be split.")
-  private boolean allowsPartial;
-
   @Override
   void checkOptions() {
     var _ = point.time();
@@ -67,30 +63,23 @@ final class ExtractCommand extends ArchiveReading {
 
   @Override
   int read(Catalog catalog) throws IOException {
-    Selection selection = select(catalog);
-    ChosenPoint chosen = ChosenPoint.of(selection, keyspace == null);
-    chosen.print(err());
+    Selection selection =
+        keyspace == null ? point.cluster(catalog) : point.keyspace(catalog, keyspace);
+    List<Selection> written = new ArrayList<>();
     BackupReport backup;
     try (ByteProgress progress = new ByteProgress(progress(), "read from the archive")) {
-      Extraction extraction = new Extraction(selection, progress);
+      Extraction extraction = point.extraction(selection, progress);
       backup =
           new BackupTarget(file)
-              .replace((temporary, _) -> {
-                if (keyspace == null) {
-                  extraction.writeCluster(temporary);
-                } else {
-                  extraction.writeKeyspace(temporary);
-                }
-              });
+              .replace((temporary, _) ->
+                  written.add(
+                      keyspace == null
+                          ? extraction.writeCluster(temporary)
+                          : extraction.writeKeyspace(temporary)));
     }
+    ChosenPoint chosen = ChosenPoint.of(written.getFirst(), keyspace == null);
+    chosen.print(err());
     show(new Report(chosen, backup), (report, out) -> report.backup.print(out));
     return 0;
-  }
-
-  private Selection select(Catalog catalog) throws IOException {
-    if (keyspace != null) {
-      return point.keyspace(catalog, keyspace);
-    }
-    return allowsPartial ? catalog.partialClusterAt(point.time()) : catalog.clusterAt(point.time());
   }
 }

@@ -35,14 +35,18 @@ import picocli.CommandLine.Option;
 final class ListCommand extends ArchiveReading {
   /// @param gapSeconds since the period before it; null for the first one
   /// @param lastRevision null for the whole cluster
+  /// @param doubtfulUntil up to this time, a restore may lack keys; null if there is no such doubt
   record Period(
       String keyspace,
       String from,
       String to,
       @Nullable Long lastRevision,
-      @Nullable Long gapSeconds) {}
+      @Nullable Long gapSeconds,
+      @Nullable String doubtfulUntil) {}
 
   /// @param missing the keyspaces that the last point lacks
+  /// @param keys in the last point; null if release 0.6 has written it, like the retention
+  /// @param warnings why listed times may fail, or later ones are not listed
   record TimelineReport(
       String timeline,
       String cluster,
@@ -50,7 +54,10 @@ final class ListCommand extends ArchiveReading {
       String lastPoint,
       long ageSeconds,
       List<Period> periods,
-      List<String> missing) {}
+      List<String> missing,
+      @Nullable Long keys,
+      @Nullable Long retentionSeconds,
+      List<String> warnings) {}
 
   @Option(names = "--keyspace", paramLabel = "NAME", description = "Show only this keyspace.")
   private @Nullable String keyspace;
@@ -65,7 +72,7 @@ final class ListCommand extends ArchiveReading {
       reports.add(report(timeline));
     }
     show(reports, (all, out) -> all.forEach(each -> print(each, out)));
-    return 0;
+    return catalog.timelines().stream().allMatch(each -> each.unreadable().isEmpty()) ? 0 : 1;
   }
 
   private boolean isShown(String name) {
@@ -74,6 +81,7 @@ final class ListCommand extends ArchiveReading {
 
   private TimelineReport report(Coverage coverage) throws IOException {
     List<Period> periods = new ArrayList<>();
+    List<Span> doubtful = coverage.doubtfulSpans();
     Map<String, Instant> ends = new HashMap<>();
     for (Span span :
         coverage.spans().stream().sorted(Comparator.comparing(Span::keyspace)).toList()) {
@@ -85,7 +93,8 @@ final class ListCommand extends ArchiveReading {
                 span.first().time().toString(),
                 span.last().time().toString(),
                 span.keyspace().equals(Span.ALL) ? null : span.revision(),
-                before == null ? null : Duration.between(before, span.first().time()).toSeconds()));
+                before == null ? null : Duration.between(before, span.first().time()).toSeconds(),
+                doubtfulUntil(span, doubtful)));
       }
     }
     Point newest = coverage.newest();
@@ -100,16 +109,40 @@ final class ListCommand extends ArchiveReading {
             .filter(entry -> !entry.isIn(newest.number()))
             .map(Entry::name)
             .filter(this::isShown)
-            .toList());
+            .toList(),
+        newest.keys().isPresent() ? (Long) newest.keys().getAsLong() : null,
+        newest.retention().map(Duration::toSeconds).orElse(null),
+        warnings(coverage));
+  }
+
+  private static @Nullable String doubtfulUntil(Span span, List<Span> doubtful) {
+    return doubtful.stream()
+        .filter(each ->
+            (span.keyspace().equals(Span.ALL) || each.group() == span.group())
+                && each.overlaps(span))
+        .map(each -> span.until(each.last()).last().time())
+        .max(Comparator.naturalOrder())
+        .map(Instant::toString)
+        .orElse(null);
+  }
+
+  private static List<String> warnings(Coverage coverage) throws IOException {
+    List<String> warnings = new ArrayList<>(coverage.unreadable().stream().toList());
+    if (coverage.lacksObjects()) {
+      warnings.add(
+          "objects are missing, so some of these times may fail; 'quorate archive verify' names them");
+    }
+    return warnings;
   }
 
   private static void print(TimelineReport report, PrintWriter out) {
     out.printf(
-        "Timeline %s of cluster %s has %,d points. The last one is %s old.%n",
+        "Timeline %s of cluster %s has %,d points. The last one is %s old%s.%n",
         report.timeline,
         report.cluster,
         report.points,
-        DurationText.of(Duration.ofSeconds(report.ageSeconds)));
+        DurationText.of(Duration.ofSeconds(report.ageSeconds)),
+        report.keys == null ? "" : ", and has %,d keys".formatted(report.keys));
     if (!report.missing.isEmpty()) {
       out.printf("It lacks: %s.%n", String.join(", ", report.missing));
     }
@@ -123,6 +156,12 @@ final class ListCommand extends ArchiveReading {
           period.gapSeconds == null ? "-" : DurationText.of(Duration.ofSeconds(period.gapSeconds)));
     }
     table.print(out);
+    for (Period period : report.periods) {
+      if (period.doubtfulUntil != null) {
+        out.println(VerifyCommand.doubt(period.keyspace, period.from, period.doubtfulUntil));
+      }
+    }
+    report.warnings.forEach(warning -> out.println("warning: " + warning));
     out.println();
   }
 }

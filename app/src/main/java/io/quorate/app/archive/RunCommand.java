@@ -17,8 +17,10 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,7 +35,7 @@ import picocli.CommandLine.Option;
           + " needs the user root. It outlasts failures of members and of the store, and continues"
           + " its archive after a restart. A second archiver at the same location stands by.",
       "",
-      "'quorate status' reports an archive that gets no points."
+      "'quorate status' shows the archive, and reports its failures."
     },
     footer = {
       "",
@@ -71,8 +73,9 @@ final class RunCommand extends ClusterCommand {
   @Option(
       names = "--retention",
       paramLabel = "DURATION",
-      description = "How far back restores can go, such as 12h or 30d (default: ${DEFAULT-VALUE}).")
-  private String retention = "7d";
+      description =
+          "How far back restores can go, such as 12h or 30d (default: that of the archive, or 7d for a new one). A shorter one takes effect after ten minutes.")
+  private @Nullable String retention;
 
   RunCommand() {
     super(Duration.ofSeconds(10));
@@ -89,7 +92,9 @@ final class RunCommand extends ClusterCommand {
     Archiver.Options options =
         new Archiver.Options(
             duration("--interval", interval, INTERVAL_MIN, INTERVAL_MAX, "1s to 1h"),
-            duration("--retention", retention, RETENTION_MIN, RETENTION_MAX, "1m to 36500d"));
+            Optional.ofNullable(retention)
+                .map(text ->
+                    duration("--retention", text, RETENTION_MIN, RETENTION_MAX, "1m to 36500d")));
     List<Endpoint> endpoints = parsedEndpoints();
     var _ = archive.cipher();
     List<EtcdClient> members = endpoints.stream().map(each -> connect(List.of(each))).toList();

@@ -1,5 +1,7 @@
 package io.quorate.app.archive;
 
+import io.quorate.archive.format.Point;
+import io.quorate.archive.format.Span;
 import io.quorate.archive.read.Catalog;
 import io.quorate.archive.read.Coverage;
 import io.quorate.archive.read.Verification;
@@ -18,15 +20,18 @@ import picocli.CommandLine.Command;
     description = {
       "",
       "It decrypts every point and every base (a full copy of a keyspace) that a restore can need."
-          + " For each keyspace it replays the changes after the oldest and the two newest bases, and"
-          + " compares the result with the newest base. These changes wait in the directory for"
-          + " temporary files.",
+          + " It restores the newest point of each keyspace into the directory for temporary files, and"
+          + " compares the number and size of the keys with those that the cluster had. It also replays"
+          + " the oldest chain of changes, and compares the one before the newest with the next base.",
+      "",
+      "It names the keyspaces and times that damage costs. Times are doubtful if a release before"
+          + " 0.7 has archived them above revision 2^31, because they may lack keys.",
       "",
       "It cannot tell whether the newest points were deleted, so check the time of the last one."
     },
     footer = {
       "",
-      "Exit codes: 0 nothing is damaged; 1 something is, or the archive cannot be read."
+      "Exit codes: 0 nothing is damaged; 1 something is, the newest point is doubtful, or the archive cannot be read."
     })
 final class VerifyCommand extends ArchiveReading {
   private static final int PROBLEMS_SHOWN = 50;
@@ -39,7 +44,21 @@ final class VerifyCommand extends ArchiveReading {
       long bytes,
       long replayedChains,
       long comparedChains,
-      List<String> problems) {}
+      List<String> problems,
+      Verification.Restored restored,
+      List<Period> lost,
+      List<Period> doubtful) {}
+
+  /// @param keyspace `*` for the cluster as a whole, `**` for each of its keyspaces
+  record Period(String keyspace, String from, String to) {
+    static List<Period> of(List<Span> spans) {
+      return spans.stream()
+          .map(span ->
+              new Period(
+                  span.keyspace(), span.first().time().toString(), span.last().time().toString()))
+          .toList();
+    }
+  }
 
   @Override
   int read(Catalog catalog) throws IOException {
@@ -57,26 +76,54 @@ final class VerifyCommand extends ArchiveReading {
                 result.bytes(),
                 result.chains(),
                 result.comparisons(),
-                result.problems()));
+                result.problems(),
+                result.restored(),
+                Period.of(result.losses()),
+                Period.of(timeline.doubtfulSpans())));
       }
     }
     show(reports, (all, out) -> all.forEach(each -> print(each, out)));
-    return reports.stream().allMatch(each -> each.problems.isEmpty()) ? 0 : 1;
+    Point newest = catalog.timelines().getLast().newest();
+    boolean isDoubtful =
+        newest.entries().stream().anyMatch(entry -> entry.isDoubtfulIn(newest.number()));
+    return !isDoubtful && reports.stream().allMatch(each -> each.problems.isEmpty()) ? 0 : 1;
   }
 
   private static void print(Report report, PrintWriter out) {
     report.problems.stream().limit(PROBLEMS_SHOWN).forEach(out::println);
+    report.lost.forEach(
+        each -> out.printf("lost: %s from %s to %s%n", subject(each.keyspace), each.from, each.to));
+    if (!report.problems.isEmpty() && report.lost.isEmpty()) {
+      out.printf("No time up to %s is lost, because other objects stand in.%n", report.lastPoint);
+    }
+    report.doubtful.forEach(each -> out.println(doubt(each.keyspace, each.from, each.to)));
     out.printf(
         "Timeline %s up to %s: %s. Points: %,d, bases: %,d, bytes: %,d. Chains replayed: %,d, compared with the next base: %,d.%n",
         report.timeline,
         report.lastPoint,
         report.problems.isEmpty()
-            ? "intact"
+            ? (report.doubtful.isEmpty() ? "intact" : "undamaged, but DOUBTFUL")
             : "DAMAGED (problems: %,d)".formatted(report.problems.size()),
         report.points,
         report.bases,
         report.bytes,
         report.replayedChains,
         report.comparedChains);
+    out.printf(
+        "Keyspaces restored from their newest point: %,d, with %,d keys. Compared with the figures of the cluster: %,d.%n",
+        report.restored.keyspaces(), report.restored.keys(), report.restored.compared());
+  }
+
+  static String doubt(String keyspace, String from, String to) {
+    return "doubtful: %s from %s to %s may lack keys, because a release before 0.7 has copied it above revision 2^31"
+        .formatted(subject(keyspace), from, to);
+  }
+
+  private static String subject(String keyspace) {
+    return switch (keyspace) {
+      case Span.ALL -> "the cluster as a whole";
+      case Verification.EVERY_KEYSPACE -> "every keyspace";
+      default -> "keyspace " + keyspace;
+    };
   }
 }

@@ -9,6 +9,7 @@ import com.google.crypto.tink.aead.AeadConfig;
 import com.google.crypto.tink.aead.PredefinedAeadParameters;
 import io.quorate.archive.store.ArchiveException;
 import io.quorate.archive.store.Cipher;
+import io.quorate.archive.store.MissingKeyException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.stream.IntStream;
@@ -82,19 +83,18 @@ final class TinkCipher implements Cipher {
     try {
       return aead.decrypt(sealed, context);
     } catch (GeneralSecurityException _) {
-      throw new ArchiveException(reason(sealed));
+      throw failure(sealed);
     }
   }
 
-  private String reason(byte[] sealed) {
+  private ArchiveException failure(byte[] sealed) {
     if (sealed.length >= KEY_ID_OFFSET + Integer.BYTES) {
       int id = ByteBuffer.wrap(sealed).getInt(KEY_ID_OFFSET);
       if (IntStream.range(0, keys.size()).noneMatch(i -> keys.getAt(i).getId() == id)) {
-        return "is encrypted with key %s, which the key file lacks"
-            .formatted(Integer.toUnsignedString(id));
+        return new MissingKeyException(id);
       }
     }
-    return "was changed, or is another object under this name";
+    return new ArchiveException("was changed, or is another object under this name");
   }
 
   @Override

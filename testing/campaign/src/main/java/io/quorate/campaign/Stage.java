@@ -24,7 +24,7 @@ enum Stage {
     String name = test.simpleName();
     if (name.equals("SpeedProcessTest")) {
       return SPEED;
-    } else if (name.matches("UpgradeProcessTest|StoredDataTest")) {
+    } else if (name.matches("(Backup)?UpgradeProcessTest|StoredDataTest")) {
       return UPGRADE;
     } else if (name.startsWith("Planted")) {
       return DEFECTS;

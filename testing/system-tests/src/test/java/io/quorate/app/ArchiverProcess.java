@@ -52,6 +52,11 @@ final class ArchiverProcess implements AutoCloseable {
     return reading(line).arguments(connection.toArray(String[]::new));
   }
 
+  /// A command that needs only the cluster.
+  Child withoutKey(String line) {
+    return quorate(line).arguments(connection.toArray(String[]::new));
+  }
+
   void start() throws IOException {
     process =
         asRoot("archive run --interval 2s --to " + ARCHIVE)

@@ -36,6 +36,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -176,6 +177,56 @@ class KubernetesTenantsProcessTest {
     blue.plane.call("POST", ControlPlaneClients.PATH, "{\"metadata\":{\"name\":\"afterwards\"}}");
     assertThat(green.clients.longestPause()).isLessThan(Duration.ofSeconds(3));
     checkTenants();
+  }
+
+  @Test
+  void a_tenant_at_revision_seven_billion_returns_from_each_kind_of_backup() throws Exception {
+    for (int i = 0; i < 7; i++) {
+      root.createKeyspace("blue");
+      root.dropKeyspace("blue");
+    }
+    Tenant blue = startTenant("blue");
+    blue.clients.close();
+    for (int i = 0; i < 500; i++) {
+      blue.plane.call("POST", SECRETS, "{\"metadata\":{\"name\":\"s%d\"}}".formatted(i));
+    }
+    JsonNode secrets = blue.plane.get(SECRETS);
+    assertThat(ControlPlane.versions(secrets).values())
+        .hasSize(501)
+        .allMatch(version -> version / 1_000_000_000 == 7);
+    Set<String> objects = revisions(root.inKeyspace("blue"), "/registry/").keySet();
+    objects.removeIf(key -> key.contains("leases/")); // they may expire meanwhile
+
+    ArchiverProcess archiver =
+        closeLater(
+            new ArchiverProcess(
+                folder.resolve("archiver"),
+                List.of("--endpoints=" + cluster.endpoints(), "--user=root:secret")));
+    archiver.withoutKey("backup all.db").runChecked();
+    archiver.withoutKey("snapshot save blue.db --keyspace blue").runChecked();
+    String point =
+        "%s --key-file archive.key --at %s"
+            .formatted(ArchiverProcess.ARCHIVE, archiver.awaitPoint());
+
+    for (String source : List.of("all.db", "blue.db", point)) {
+      blue.plane.call("DELETE", SECRETS, "");
+      assertThat(ControlPlane.versions(blue.plane.get(SECRETS))).isEmpty();
+      archiver.withoutKey("keyspace restore blue --replace " + source).runChecked();
+      LocalCluster.await(
+          "the objects from " + source,
+          () ->
+              blue.plane
+                  .send("GET", SECRETS, "")
+                  .filter(answer -> answer.statusCode() == 200)
+                  .filter(answer ->
+                      ControlPlane.JSON
+                          .readTree(answer.body())
+                          .get("items")
+                          .equals(secrets.get("items"))));
+      assertThat(revisions(root.inKeyspace("blue"), "/registry/").keySet()).containsAll(objects);
+    }
+    assertThat(archiver.reading("archive verify " + ArchiverProcess.ARCHIVE).runChecked())
+        .contains("intact");
   }
 
   private Tenant startTenant(String name) throws Exception {

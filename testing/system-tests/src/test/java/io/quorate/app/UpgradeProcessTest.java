@@ -140,18 +140,26 @@ class UpgradeProcessTest {
     }
   }
 
-  @Test
-  void the_status_of_both_builds_is_true_while_both_run() throws Exception {
-    try (UpgradedCluster cluster = new UpgradedCluster(folder, EngineName.RAFT, previous)) {
+  static Stream<Arguments> verdictsOfMixedClusters() {
+    return Stream.of(
+        Arguments.of("0.5", "NOT CHECKED"), Arguments.of(PREVIOUS_VERSION, "No problem found"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("verdictsOfMixedClusters")
+  void the_status_of_both_builds_is_true_while_both_run(String release, String verdict)
+      throws Exception {
+    List<String> older = ReleaseBuild.of(release).serverCommand();
+    try (UpgradedCluster cluster = new UpgradedCluster(folder, EngineName.RAFT, older)) {
       cluster.servers().start();
       cluster.underWrites(() -> cluster.restart(0, THIS_BUILD));
       ServerProcess upgraded = cluster.member(0);
       ServerProcess earlier = cluster.member(1);
       List<String> ours = Quorate.command(List.of());
 
-      assertThat(command(ours, upgraded, "status").runChecked()).contains("NOT CHECKED");
-      assertThat(command(ours, earlier, "status").runChecked()).contains("NOT CHECKED");
-      assertThat(command(previous.subList(0, 1), upgraded, "status").run().exitCode()).isZero();
+      assertThat(command(ours, upgraded, "status").runChecked()).contains(verdict);
+      assertThat(command(ours, earlier, "status").runChecked()).contains(verdict);
+      assertThat(command(older.subList(0, 1), upgraded, "status").run().exitCode()).isZero();
       String[] safeToStop = {"member", "safe-to-stop", earlier.name()};
       assertThat(command(ours, upgraded, safeToStop).run().exitCode()).isZero();
 

@@ -6,6 +6,7 @@ import io.quorate.archive.store.ObjectStore;
 import io.quorate.archive.store.ScratchFile;
 import io.quorate.bytes.Bytes;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -60,20 +61,17 @@ public record Archive(ObjectStore store, Cipher cipher) {
     throw failure(name, reason);
   }
 
-  /// Announces a timeline unless it exists, and opens it.
-  ///
-  /// @throws ArchiveException if the store would let two writers create the same object
+  /// Opens a timeline. It is announced only if it does not exist, so a full store is no obstacle.
   public Timeline create(long id) throws IOException {
-    try (ScratchFile file = new ScratchFile()) {
-      file.append(Bytes.utf8(announcement(isEncrypted())));
-      boolean isNew = store.create(nameOf(id), file.channel());
-      if (isNew && store.create(nameOf(id), file.channel())) {
-        throw new ArchiveException(
-            "the store of %s ignores conditional writes (If-None-Match), so two archivers could overwrite each other; use a newer release of it, or a directory"
-                .formatted(store.location()));
+    try {
+      return open(id);
+    } catch (NoSuchFileException _) {
+      try (ScratchFile file = new ScratchFile()) {
+        file.append(Bytes.utf8(announcement(isEncrypted())));
+        var _ = store.create(nameOf(id), file.channel());
       }
+      return open(id);
     }
-    return open(id);
   }
 
   private boolean isEncrypted() {
@@ -91,6 +89,6 @@ public record Archive(ObjectStore store, Cipher cipher) {
 
   /// An error that names an object.
   public ArchiveException failure(String object, @Nullable String reason) {
-    return new ArchiveException("%s/%s %s".formatted(store.location(), object, reason));
+    return new ArchiveException("%s/%s %s".formatted(store.location(), object, reason), object);
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.archive.format;
 
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
+import io.quorate.kv.KeyDigest;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -13,7 +14,14 @@ import java.util.regex.Pattern;
 /// @param length of the object
 /// @param scannedBytes what a server has read for it, obsolete versions included
 /// @param keyId of the key with which it is encrypted
-public record Base(Name name, long revision, long length, long scannedBytes, int keyId) {
+/// @param digest as the tree of keys has given it; empty if a release before 0.7 was involved
+public record Base(
+    Name name,
+    long revision,
+    long length,
+    long scannedBytes,
+    int keyId,
+    Optional<KeyDigest> digest) {
   /// @param point the number of the point that was being made when the base was begun
   /// @param nonce a random number
   public record Name(long group, long point, long nonce) {
@@ -35,13 +43,28 @@ public record Base(Name name, long revision, long length, long scannedBytes, int
     }
   }
 
-  void writeTo(Encoder out) {
-    out.varint(name.point).u64(name.nonce).varint(revision).varint(length);
-    out.varint(scannedBytes).u32(keyId);
+  /// Whether it [may lack keys][KeyDigest#isNeededAt].
+  public boolean isDoubtful() {
+    return digest.isEmpty() && KeyDigest.isNeededAt(revision);
   }
 
-  static Base read(long group, Decoder<IOException> in) throws IOException {
+  void writeTo(Encoder out, Encoder appendix) {
+    out.varint(name.point).u64(name.nonce).varint(revision).varint(length);
+    out.varint(scannedBytes).u32(keyId);
+    appendix.flag(digest.isPresent());
+    digest.ifPresent(present -> present.writeTo(appendix));
+  }
+
+  static Base read(long group, Decoder<IOException> in, Decoder<IOException> appendix)
+      throws IOException {
     return new Base(
-        new Name(group, in.varint(), in.u64()), in.varint(), in.varint(), in.varint(), in.u32());
+        new Name(group, in.varint(), in.u64()),
+        in.varint(),
+        in.varint(),
+        in.varint(),
+        in.u32(),
+        !appendix.atEnd() && appendix.flag()
+            ? Optional.of(KeyDigest.read(appendix))
+            : Optional.empty());
   }
 }

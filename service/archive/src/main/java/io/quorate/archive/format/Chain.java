@@ -93,22 +93,23 @@ public record Chain(
         .filter(point -> point >= oldest.point() || point == firstPoint || point == last.point());
   }
 
-  void writeTo(Encoder out) {
+  void writeTo(Encoder out, Encoder appendix) {
     size.writeTo(out.varint(start).varint(revision));
     anchor.writeTo(last.writeTo(out)).flag(base.isPresent());
-    base.ifPresent(present -> present.writeTo(out));
+    base.ifPresent(present -> present.writeTo(out, appendix));
     obsolete.writeTo(out);
     out.varint(firstPoint);
   }
 
-  static Chain read(long group, Decoder<IOException> in) throws IOException {
+  static Chain read(long group, Decoder<IOException> in, Decoder<IOException> appendix)
+      throws IOException {
     return new Chain(
         in.varint(),
         in.varint(),
         Size.read(in),
         Extent.read(in),
         Extent.read(in),
-        in.flag() ? Optional.of(Base.read(group, in)) : Optional.empty(),
+        in.flag() ? Optional.of(Base.read(group, in, appendix)) : Optional.empty(),
         Size.read(in),
         in.varint());
   }

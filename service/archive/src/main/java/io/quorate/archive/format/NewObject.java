@@ -41,7 +41,10 @@ public final class NewObject implements Closeable {
   /// @return false if the store has one with this number
   public boolean store(Point head) throws IOException {
     Encoder root = new Encoder().u64(head.time().toEpochMilli());
-    append(head.encode()).writeTo(root);
+    Encoder appendix = new Encoder();
+    Bytes encoded = head.encode(appendix);
+    int appendixBytes = append(appendix.toBytes()).length();
+    append(encoded).writeTo(root).varint(appendixBytes);
     file.write(0, Blocks.seal(archive.cipher(), name, 0, Blocks.compress(root.toBytes())));
     return archive.store().create(name, file.channel());
   }

@@ -2,6 +2,10 @@ package io.quorate.archive.format;
 
 import io.quorate.archive.store.ArchiveException;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.OptionalLong;
 
 /// A binary search over the numbers of points. It steps over damaged points that cannot be the
 /// result.
@@ -41,5 +45,26 @@ public final class PointSearch {
       }
     }
     return low;
+  }
+
+  /// The last of some points that can be read, and at which the condition holds.
+  public static OptionalLong lastIntact(NavigableSet<Long> points, Condition condition)
+      throws IOException {
+    List<Long> left = new ArrayList<>(points);
+    OptionalLong found = OptionalLong.empty();
+    while (!left.isEmpty()) {
+      int middle = left.size() / 2;
+      try {
+        if (condition.holdsAt(left.get(middle))) {
+          found = OptionalLong.of(left.get(middle));
+          left = left.subList(middle + 1, left.size());
+        } else {
+          left = left.subList(0, middle);
+        }
+      } catch (ArchiveException _) {
+        left.remove(middle);
+      }
+    }
+    return found;
   }
 }

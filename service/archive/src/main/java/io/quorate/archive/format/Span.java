@@ -28,6 +28,11 @@ public record Span(String keyspace, long group, Stamp first, Stamp last, long re
     return new Span(keyspace, group, begin.point() > last.point() ? last : begin, last, revision);
   }
 
+  /// The part up to a point that is not before the first one.
+  public Span until(Stamp end) {
+    return end.point() < last.point() ? new Span(keyspace, group, first, end, revision) : this;
+  }
+
   /// Stamps are written as distances, which are the same for most keyspaces of a point.
   void writeTo(Stamp now, Encoder out) {
     out.text(keyspace).u64(group);

@@ -2,6 +2,7 @@ package io.quorate.archive.format;
 
 import io.quorate.archive.store.ArchiveException;
 import io.quorate.archive.store.Cipher;
+import io.quorate.archive.store.MissingKeyException;
 import io.quorate.archive.store.MissingObjectException;
 import io.quorate.archive.store.ObjectReader;
 import io.quorate.archive.store.ObjectStore;
@@ -14,7 +15,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -45,7 +48,8 @@ public final class Timeline {
     void visit(Bytes content) throws IOException;
   }
 
-  private record Root(Instant time, Extent head) {}
+  /// @param appendixBytes the length of the block before the head; 0 if that is no appendix
+  private record Root(Instant time, Extent head, int appendixBytes) {}
 
   private final Archive archive;
   private final long id;
@@ -82,6 +86,14 @@ public final class Timeline {
 
   public String nameOf(Base.Name base) {
     return folder("bases") + "/" + base;
+  }
+
+  /// The number of the point with this name; empty for another object.
+  public OptionalLong pointOf(String object) {
+    String prefix = folder("points") + "/";
+    return object.startsWith(prefix)
+        ? OptionalLong.of(NUMBER_MAX - Long.parseLong(object.substring(prefix.length())))
+        : OptionalLong.empty();
   }
 
   private String folder(String name) {
@@ -130,13 +142,7 @@ public final class Timeline {
     if (listed.isEmpty()) {
       listed = listPoints(Integer.MAX_VALUE);
     }
-    try {
-      return listed.isEmpty() ? Optional.empty() : Optional.of(point(listed.lastKey()));
-    } catch (ArchiveException e) {
-      throw new ArchiveException(
-          e.getMessage()
-              + "; it is the newest point, so if the key is right, move it away to use the one before");
-    }
+    return listed.isEmpty() ? Optional.empty() : Optional.of(point(listed.lastKey()));
   }
 
   public Instant timeOf(long point) throws IOException {
@@ -144,7 +150,23 @@ public final class Timeline {
   }
 
   public Point point(long number) throws IOException {
-    return Point.decode(read(root(number).head));
+    return point(root(number));
+  }
+
+  private Point point(Root root) throws IOException {
+    String name = nameOf(root.head.point());
+    long offset = root.head.offset() - root.appendixBytes;
+    Bytes both = fetch(points, name, offset, root.appendixBytes + root.head.length());
+    return Point.decode(
+        open(name, root.head.offset(), both.slice(root.appendixBytes, root.head.length())),
+        root.appendixBytes == 0
+            ? Bytes.EMPTY
+            : open(name, offset, both.slice(0, root.appendixBytes)));
+  }
+
+  /// The numbers of the points that exist from `first` to `last`.
+  public NavigableSet<Long> pointsBetween(long first, long last) throws IOException {
+    return listPoints(Integer.MAX_VALUE).navigableKeySet().subSet(first, true, last, true);
   }
 
   private Root root(long point) throws IOException {
@@ -157,7 +179,8 @@ public final class Timeline {
         .equals(Bytes.wrap(new byte[ROOT_BYTES - length]))) {
       throw archive.failure(name, "was changed");
     }
-    return new Root(Instant.ofEpochMilli(in.u64()), Extent.read(in));
+    return new Root(
+        Instant.ofEpochMilli(in.u64()), Extent.read(in), in.atEnd() ? 0 : (int) in.varint());
   }
 
   public Bytes read(Extent block) throws IOException {
@@ -200,9 +223,10 @@ public final class Timeline {
 
   /// Reads all blocks of a point.
   public Point check(long number, long length) throws IOException {
-    Extent head = root(number).head;
+    Root root = root(number);
+    Extent head = root.head;
     readBlocks(nameOf(number), ROOT_BYTES, head.offset(), _ -> {});
-    Point point = Point.decode(read(head));
+    Point point = point(root);
     if (length != head.offset() + head.length()) {
       throw archive.failure(nameOf(number), "has bytes after its end");
     }
@@ -246,13 +270,15 @@ public final class Timeline {
       }
       return bytes;
     } catch (NoSuchFileException _) {
-      throw new MissingObjectException(archive.store().location() + "/" + name);
+      throw new MissingObjectException(archive.store().location(), name);
     }
   }
 
   private Bytes open(String name, long offset, Bytes block) throws IOException {
     try {
       return Blocks.open(archive.cipher(), name, offset, block);
+    } catch (MissingKeyException e) {
+      throw e.in(archive.store().location(), name);
     } catch (ArchiveException e) {
       throw archive.failure(name, e.getMessage());
     }

@@ -4,7 +4,6 @@ import io.quorate.archive.format.Archive;
 import io.quorate.archive.format.Entry;
 import io.quorate.archive.format.Point;
 import io.quorate.archive.format.Span;
-import io.quorate.archive.format.Timeline;
 import io.quorate.archive.store.ArchiveException;
 import java.io.IOException;
 import java.time.Instant;
@@ -14,9 +13,13 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,11 +34,17 @@ public final class Catalog {
 
   private record Candidate(Coverage coverage, Span span) {}
 
+  private final Archive archive;
   private final String location;
   private final List<Coverage> timelines;
 
-  private Catalog(String location, List<Coverage> timelines) {
-    this.location = location;
+  /// The timelines that the user has not chosen.
+  private final List<Long> ignored;
+
+  private Catalog(Archive archive, List<Coverage> timelines, List<Long> ignored) {
+    this.archive = archive;
+    this.location = archive.store().location();
+    this.ignored = ignored;
     this.timelines = timelines;
   }
 
@@ -51,8 +60,7 @@ public final class Catalog {
     List<Coverage> timelines = new ArrayList<>();
     for (long id : only.isPresent() ? List.of(only.getAsLong()) : ids) {
       try {
-        Timeline timeline = archive.open(id);
-        timeline.newest().ifPresent(newest -> timelines.add(new Coverage(timeline, newest)));
+        Coverage.of(archive.open(id)).ifPresent(timelines::add);
       } catch (ArchiveException e) {
         throw only.isPresent() || ids.size() == 1
             ? e
@@ -65,7 +73,8 @@ public final class Catalog {
       throw new ArchiveException(location + " has no restore point yet");
     }
     timelines.sort(Comparator.comparing(each -> each.newest().time()));
-    return new Catalog(location, timelines);
+    return new Catalog(
+        archive, timelines, ids.stream().filter(id -> id != only.orElse(id)).toList());
   }
 
   private static String names(Stream<Long> timelines) {
@@ -82,7 +91,7 @@ public final class Catalog {
     Candidate chosen = choose(requireName(name), time);
     Point point = chosen.coverage.lastWith(name, chosen.coverage.pointAt(chosen.span, time));
     Selection.State state = Selection.State.at(point, point.entry(name).orElseThrow());
-    return new Selection(chosen.coverage.timeline(), point, List.of(state), List.of());
+    return select(chosen.coverage, point, List.of(state), List.of());
   }
 
   /// All keyspaces, as the last whole point at or before a time has them.
@@ -97,11 +106,46 @@ public final class Catalog {
           "the points after %s lack keyspaces, or have transactions in part. Give that time, or use --allow-partial for the newest point, of %s"
               .formatted(point.time(), newest.time()));
     }
-    return new Selection(chosen.coverage.timeline(), point, states, List.of());
+    return select(chosen.coverage, point, states, List.of());
   }
 
   /// The last point at or before a time. A keyspace that it lacks comes from an earlier one.
   public Selection partialClusterAt(Instant time) throws IOException {
+    List<String> warnings = new ArrayList<>();
+    Coverage chosen = chooseAnyPoint(time, warnings);
+    Point point = chosen.readablePointAt(time, warnings);
+    EarlierStates earlier = new EarlierStates(chosen.timeline());
+    List<Selection.State> states = new ArrayList<>();
+    for (Entry entry : point.entries()) {
+      Optional<Selection.State> state = earlier.lastState(entry.name(), point);
+      state.ifPresent(states::add);
+      if (!entry.isIn(point.number())) {
+        warnings.add(Selection.substitution(entry, state));
+      }
+    }
+    if (point.whole().filter(span -> span.last().equals(point.stamp())).isEmpty()) {
+      warnings.add(Selection.NOT_WHOLE);
+    }
+    return select(chosen, point, states, warnings);
+  }
+
+  /// One keyspace from its last point at or before a time, however long ago that is.
+  public Selection partialKeyspaceAt(String name, Instant time) throws IOException {
+    List<String> warnings = new ArrayList<>();
+    Coverage chosen = chooseAnyPoint(time, warnings);
+    Point point = chosen.readablePointAt(time, warnings);
+    Optional<Selection.State> state =
+        new EarlierStates(chosen.timeline()).lastState(requireName(name), point);
+    if (state.isEmpty()) {
+      throw outside("point with keyspace " + name, time, candidates(name));
+    }
+    if (!state.get().stamp().equals(point.stamp())) {
+      warnings.add(Selection.substitution(point.entry(name).orElse(state.get().entry()), state));
+    }
+    return select(chosen, point, List.of(state.get()), warnings);
+  }
+
+  private Coverage chooseAnyPoint(Instant time, List<String> warnings) throws ArchiveException {
     List<Candidate> candidates =
         timelines.stream().map(each -> new Candidate(each, each.allPoints())).toList();
     List<Candidate> found =
@@ -109,30 +153,71 @@ public final class Catalog {
             .filter(each -> time.equals(LATEST) || each.coverage.mayHave(each.span, time))
             .toList();
     if (found.isEmpty()) {
+      requireReadable(timelines, time);
       throw outside("restore point", time, candidates);
     }
-    Candidate chosen = single(found, time);
-    Point point = chosen.coverage.pointAt(chosen.span, time);
-    List<String> warnings = new ArrayList<>();
-    List<Selection.State> states = new ArrayList<>();
-    for (Entry entry : point.entries()) {
-      if (entry.span().isPresent()) {
-        Point own = chosen.coverage.lastWith(entry.name(), point);
-        states.add(Selection.State.at(own, own.entry(entry.name()).orElseThrow()));
-        if (own.number() != point.number()) {
-          warnings.add("keyspace %s is from %s".formatted(entry.name(), own.time()));
-        }
-      } else if (entry.equals(point.entries().getFirst())) {
+    Coverage chosen = single(found, time).coverage;
+    chosen.unreadable().filter(_ -> time.isAfter(chosen.newest().time())).ifPresent(warnings::add);
+    return chosen;
+  }
+
+  private static void requireReadable(List<Coverage> possible, Instant time)
+      throws ArchiveException {
+    for (Coverage each : possible) {
+      if (each.unreadable().isPresent() && time.isAfter(each.newest().time())) {
         throw new ArchiveException(
-            "no point up to %s has keyspace %s".formatted(point.time(), entry.name()));
-      } else {
-        warnings.add("keyspace %s is missing".formatted(entry.name()));
+            "%s. The last time that can be restored is --at %s"
+                .formatted(each.unreadable().get(), each.newest().time()));
       }
     }
-    if (point.whole().filter(span -> span.last().equals(point.stamp())).isEmpty()) {
-      warnings.add("transactions over keyspaces may be in some of their keyspaces only");
+  }
+
+  private Selection select(
+      Coverage chosen, Point point, List<Selection.State> states, List<String> known)
+      throws IOException {
+    List<String> warnings = new ArrayList<>(known);
+    if (timelines.size() > 1) {
+      warnings.add(
+          "the archive has several timelines, and %016x was chosen:%s"
+              .formatted(chosen.timeline().id(), describe(timelines)));
     }
-    return new Selection(chosen.coverage.timeline(), point, states, warnings);
+    SortedMap<String, Long> reached = reachedRevisions(warnings);
+    return new Selection(chosen.timeline(), point, states, warnings, reached);
+  }
+
+  /// Clients may have seen the revisions of any timeline, also of one that the user has not chosen.
+  private SortedMap<String, Long> reachedRevisions(List<String> warnings) throws IOException {
+    Consumer<String> warn =
+        reason ->
+            warnings.add(
+                reason
+                    + "; if clients have seen far higher revisions there, restore with a larger --bump-revision");
+    List<Coverage> all = new ArrayList<>(timelines);
+    for (long id : ignored) {
+      try {
+        Coverage.of(archive.open(id)).ifPresent(all::add);
+      } catch (ArchiveException e) {
+        warn.accept(String.valueOf(e.getMessage()));
+      }
+    }
+    SortedMap<String, Long> reached = new TreeMap<>();
+    for (Coverage each : all) {
+      each.unreadable().ifPresent(warn);
+      for (Entry entry : each.newest().entries()) {
+        entry.chain().ifPresent(chain -> reached.merge(entry.name(), chain.revision(), Math::max));
+      }
+      try {
+        each.spans().forEach(span -> reached.merge(span.keyspace(), span.revision(), Math::max));
+      } catch (ArchiveException e) {
+        warn.accept(String.valueOf(e.getMessage()));
+      }
+    }
+    reached.remove(Span.ALL);
+    return reached;
+  }
+
+  private static String describe(List<Coverage> some) {
+    return some.stream().map(each -> "\n  " + each.describe()).collect(Collectors.joining());
   }
 
   /// One keyspace at a revision.
@@ -148,9 +233,12 @@ public final class Catalog {
         var state = new Selection.State(point.entry(name).orElseThrow(), point.stamp(), revision);
         restorable.add(state.base().revision());
         if (state.base().revision() <= revision) {
-          found.add(new Selection(each.coverage.timeline(), point, List.of(state), List.of()));
+          found.add(select(each.coverage, point, List.of(state), List.of()));
         }
       }
+    }
+    if (found.isEmpty() && restorable.ceiling(revision) == null) {
+      requireReadable(timelines, LATEST);
     }
     if (found.size() != 1) {
       throw new ArchiveException(
@@ -174,6 +262,7 @@ public final class Catalog {
           .ifPresent(span -> found.add(new Candidate(each, span)));
     }
     if (found.isEmpty()) {
+      requireReadable(timelines, time);
       List<Candidate> all = candidates(name);
       throw name.equals(Span.ALL)
           ? new ArchiveException(
@@ -181,31 +270,32 @@ public final class Catalog {
                   + ". --allow-partial also accepts points that lack some")
           : outside("point with keyspace " + name, time, all);
     }
-    return single(found, time);
+    Candidate chosen = single(found, time);
+    requireReadable(List.of(chosen.coverage), time);
+    return chosen;
   }
 
   /// Refuses if another cluster was archived at that time, even one without the keyspace: it may be
-  /// the one that the user means.
+  /// the one that the user means. The latest cluster is no safe guess either, because it may be the
+  /// empty successor of a lost one.
   private Candidate single(List<Candidate> found, Instant time) throws ArchiveException {
     Candidate chosen =
         Collections.max(
             found,
             Comparator.comparing((Candidate each) -> each.span.contains(time))
                 .thenComparing(each -> each.span.last().time()));
-    Span own = chosen.coverage.allPoints();
-    List<Long> possible =
+    List<Coverage> possible =
         timelines.stream()
             .filter(each ->
-                each.equals(chosen.coverage)
-                    || (time.equals(LATEST)
-                        ? each.allPoints().overlaps(own)
-                        : each.allPoints().contains(time)))
-            .map(each -> each.timeline().id())
+                time.equals(LATEST)
+                    || each.equals(chosen.coverage)
+                    || each.allPoints().contains(time))
             .toList();
     if (possible.size() > 1) {
       throw new ArchiveException(
-          "several clusters were archived to %s at that time; see 'quorate archive list', and choose one of %s with --timeline"
-              .formatted(location, names(possible.stream())));
+          "%s has several timelines%s; choose one with --timeline:%s"
+              .formatted(
+                  location, time.equals(LATEST) ? "" : " for that time", describe(possible)));
     }
     return chosen;
   }

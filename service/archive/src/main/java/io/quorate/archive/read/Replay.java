@@ -6,7 +6,11 @@ import io.quorate.archive.format.Extent;
 import io.quorate.archive.format.Link;
 import io.quorate.archive.format.Timeline;
 import io.quorate.archive.format.Versions;
+import io.quorate.archive.store.ArchiveException;
 import io.quorate.archive.store.ScratchFile;
+import io.quorate.backup.KeyCount;
+import io.quorate.kv.KeyDigest;
+import io.quorate.kv.RangeSize;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -38,33 +42,64 @@ final class Replay {
     this.progress = progress;
   }
 
+  /// @throws ArchiveException also if the result has another number of keys than the cluster had
   void read(Selection.State state, Versions.Visitor visitor) throws IOException {
-    readBase(state.base(), visitor);
-    readChanges(state, visitor);
-  }
-
-  void readBase(Base base, Versions.Visitor visitor) throws IOException {
-    timeline.readBase(
-        base,
-        block -> {
-          progress.accept(block.length());
-          Versions.read(block, visitor);
-        });
-  }
-
-  void readChanges(Selection.State state, Versions.Visitor visitor) throws IOException {
     long after = state.base().revision();
+    KeyCount count = new KeyCount(after);
+    Versions.Visitor counting =
+        version -> {
+          count.add(version);
+          visitor.visit(version);
+        };
     try (ScratchFile spool = new ScratchFile(scratch)) {
-      for (Spooled link : fetch(state.chain(), spool)) {
+      List<Spooled> links = fetch(state.chain(), spool);
+      readBase(state.base(), counting);
+      for (Spooled link : links) {
         Versions.read(
             spool.read(link.offset, link.length),
             change -> {
               if (change.modRevision() > after && change.modRevision() <= state.revision()) {
-                visitor.visit(change);
+                counting.visit(change);
               }
             });
       }
     }
+    long expected = state.size().map(RangeSize::keys).orElse(count.keys());
+    if (count.keys() != expected) {
+      throw mismatch(
+          state, "the %d keys that the cluster had, but to %d".formatted(expected, count.keys()));
+    }
+  }
+
+  /// @throws ArchiveException also if it differs from its digest
+  void readBase(Base base, Versions.Visitor visitor) throws IOException {
+    KeyDigest.Builder found = new KeyDigest.Builder();
+    timeline.readBase(
+        base,
+        block -> {
+          progress.accept(block.length());
+          Versions.read(
+              block,
+              version -> {
+                found.add(version);
+                visitor.visit(version);
+              });
+        });
+    if (base.digest().isPresent() && !base.digest().get().equals(found.build())) {
+      throw timeline
+          .archive()
+          .failure(
+              timeline.nameOf(base.name()),
+              "has %s, but the cluster had %s".formatted(found.build(), base.digest().get()));
+    }
+  }
+
+  ArchiveException mismatch(Selection.State state, String expected) {
+    return timeline
+        .archive()
+        .failure(
+            timeline.nameOf(state.base().name()),
+            "and the changes after it do not lead to " + expected);
   }
 
   /// The oldest first.

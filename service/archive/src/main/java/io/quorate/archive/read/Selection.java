@@ -6,15 +6,26 @@ import io.quorate.archive.format.Entry;
 import io.quorate.archive.format.Point;
 import io.quorate.archive.format.Stamp;
 import io.quorate.archive.format.Timeline;
+import io.quorate.kv.RangeSize;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
 
 /// What a restore takes from an archive.
 ///
 /// @param point has the users and settings
-/// @param keyspaces one, or those of a cluster with `default` first
+/// @param keyspaces one, or those of a cluster with `default` first unless it is lost
 /// @param warnings how it differs from a whole point
+/// @param reached the highest revision that any timeline has for each name
 public record Selection(
-    Timeline timeline, Point point, List<State> keyspaces, List<String> warnings) {
+    Timeline timeline,
+    Point point,
+    List<State> keyspaces,
+    List<String> warnings,
+    SortedMap<String, Long> reached) {
+
+  static final String NOT_WHOLE =
+      "transactions over keyspaces may be in some of their keyspaces only";
 
   /// A keyspace at a revision that its chain has.
   ///
@@ -33,6 +44,11 @@ public record Selection(
       return entry.base().orElseThrow();
     }
 
+    /// The size that the cluster has given for this revision.
+    Optional<RangeSize> size() {
+      return entry.size().filter(_ -> !isBetweenPoints());
+    }
+
     /// Whether it is earlier than its point.
     public boolean isBetweenPoints() {
       return revision < chain().revision();
@@ -42,5 +58,19 @@ public record Selection(
   public Selection {
     keyspaces = List.copyOf(keyspaces);
     warnings = List.copyOf(warnings);
+  }
+
+  /// The warning for a keyspace that does not come from the chosen point.
+  static String substitution(Entry wanted, Optional<State> taken) {
+    return taken
+        .map(state ->
+            "keyspace %s is from %s%s"
+                .formatted(
+                    wanted.name(),
+                    state.stamp.time(),
+                    state.entry.group() == wanted.group()
+                        ? ""
+                        : ", before it was replaced or dropped"))
+        .orElse("keyspace %s is missing".formatted(wanted.name()));
   }
 }

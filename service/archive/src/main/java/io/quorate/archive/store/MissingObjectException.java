@@ -4,7 +4,7 @@ package io.quorate.archive.store;
 public final class MissingObjectException extends ArchiveException {
   private static final long serialVersionUID = 1;
 
-  public MissingObjectException(String object) {
-    super(object + " is missing");
+  public MissingObjectException(String location, String object) {
+    super("%s/%s is missing".formatted(location, object), object);
   }
 }

@@ -6,13 +6,19 @@ import io.quorate.archive.format.Point;
 import io.quorate.archive.format.Timeline;
 import io.quorate.archive.store.ArchiveException;
 import io.quorate.archive.store.Cipher;
+import io.quorate.archive.store.MissingKeyException;
 import io.quorate.archive.store.ObjectStore;
+import io.quorate.archive.store.StoreProbe;
 import io.quorate.archive.store.StoreRefusedException;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -21,17 +27,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Points have consecutive numbers, and the store creates each name once. So of two archivers, one
 /// stores the next point. The other stands by until no further point appears, and then continues
-/// from the newest one, as after a restart.
+/// from the newest one, as after a restart. A standby changes nothing in the archive.
 public final class Archiver {
-  /// The times of points come from this process's clock. A wrong one would mislead restores, and
-  /// make the retention delete too much.
-  private static final Duration CLOCK_DIFFERENCE_MAX = Duration.ofMinutes(5);
+  /// The longest pause after a failure, and between two looks of a standby.
+  private static final Duration RETRY_PAUSE_MAX = Duration.ofSeconds(10);
 
-  /// An archiver stands by while the newest point is younger than so many of its intervals.
-  private static final int INTERVALS_OF_TAKEOVER = 3;
-
-  /// @param retention how far back restores can go
-  public record Options(Duration interval, Duration retention) {}
+  /// @param retention how far back restores can go; empty keeps the period of the archive
+  public record Options(Duration interval, Optional<Duration> retention) {}
 
   /// Is asked before each point, so that a rotated key is used without a restart.
   public interface Keys {
@@ -44,13 +46,15 @@ public final class Archiver {
   private final Keys keys;
   private final Options options;
   private final Reporter reporter;
+  private final Standby standby;
   private final long id;
   private @Nullable PointWriter writer;
 
   /// Whether the writer's last point is known to be the newest in the store.
   private boolean isCurrent;
 
-  private boolean hasCollided;
+  private boolean isKnownToCluster;
+  private boolean isProbed;
   private boolean hasStored;
   private String state = "";
 
@@ -63,6 +67,7 @@ public final class Archiver {
     this.keys = keys;
     this.options = options;
     this.reporter = new Reporter(host, this.members, store.location());
+    this.standby = new Standby(host);
     this.id = host.environment().random().nextLong();
   }
 
@@ -77,13 +82,45 @@ public final class Archiver {
         if (Thread.interrupted()) {
           throw new InterruptedException();
         }
+        if (e instanceof IOException) {
+          var _ = tell(() -> reporter.reportFailure(String.valueOf(e.getMessage())));
+        }
         if (!hasStored && isPermanent(e)) {
           throw e;
         }
         enter("cannot store a point, and tries again: " + e.getMessage());
       }
       long elapsed = host.environment().nanoTime() - begun;
-      host.environment().sleep(Math.max(1, options.interval().toNanos() - elapsed));
+      host.environment().sleep(Math.max(1, pause().toNanos() - elapsed));
+    }
+  }
+
+  private Duration pause() {
+    Duration retry = options.interval().dividedBy(writer == null ? 2 : 1);
+    return isCurrent ? options.interval() : Collections.min(List.of(retry, RETRY_PAUSE_MAX));
+  }
+
+  /// Sends a report that must not keep the archiver from its work, and returns whether it arrived.
+  private static boolean tell(Runnable report) {
+    try {
+      report.run();
+      return true;
+    } catch (EtcdException _) {
+      return false;
+    }
+  }
+
+  /// A full store cannot be probed, but has to be cleaned. So the probe is then left for later.
+  private void probe() throws StoreRefusedException, InterruptedException {
+    try {
+      StoreProbe.check(store, id);
+      isProbed = true;
+    } catch (StoreRefusedException e) {
+      throw e;
+    } catch (IOException _) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
     }
   }
 
@@ -105,14 +142,23 @@ public final class Archiver {
     isCurrent = false;
     Cipher cipher = keys.read();
     ClusterDescription cluster = members.describe();
+    isKnownToCluster = isKnownToCluster || tell(() -> reporter.reportStart(options.interval()));
+    if (!isProbed) {
+      probe();
+    }
     PointWriter points = writer;
     if (points == null
         || !wasCurrent
         || !isRecent(points)
         || points.timeline().id() != cluster.getTimeline()) {
-      points = reload(new Archive(store, cipher).create(cluster.getTimeline()));
+      points =
+          reload(
+              new Archive(store, cipher).create(cluster.getTimeline()),
+              Instant.ofEpochMilli(cluster.getTimeMillis()));
       if (points == null) {
-        enter("another archiver writes to %s; this one stands by".formatted(store.location()));
+        enter(
+            "another archiver has written to %s recently; this one stands by while its points go on"
+                .formatted(store.location()));
         return;
       }
       cluster = members.describe(); // it must not be older than the point
@@ -120,12 +166,11 @@ public final class Archiver {
     points.useCipher(cipher);
     check(cluster, points);
     if (!points.write(cluster)) {
-      hasCollided = true;
       return;
     }
     isCurrent = true;
     hasStored = true;
-    hasCollided = false;
+
     report(points);
   }
 
@@ -134,15 +179,15 @@ public final class Archiver {
   }
 
   private boolean isOverdue(Point point) {
-    Duration limit = point.source().interval().multipliedBy(INTERVALS_OF_TAKEOVER);
+    Duration limit = point.source().interval().multipliedBy(Standby.INTERVALS_OF_TAKEOVER);
     return host.now().isAfter(point.time().plus(limit));
   }
 
   /// Reads the newest point.
   ///
   /// @return null while another archiver is active
-  private @Nullable PointWriter reload(Timeline timeline) throws IOException {
-    Optional<Point> newest = timeline.newest();
+  private @Nullable PointWriter reload(Timeline timeline, Instant timeOfMember) throws IOException {
+    Optional<Point> newest = newestOf(timeline);
     PointWriter former = writer;
     if (former != null && former.timeline().id() == timeline.id()) {
       if (newest.equals(former.last())) {
@@ -153,31 +198,52 @@ public final class Archiver {
         former.resume(newest.get());
         return former;
       }
-      hasCollided = true;
+      newest.ifPresent(_ -> standby.noteRival());
     }
     if (former != null) {
       former.close();
       writer = null;
     }
-    if (hasCollided
-        && newest
-            .filter(point -> point.source().archiver() != id && !isOverdue(point))
-            .isPresent()) {
+    if (newest.isPresent()
+        && newest.get().source().archiver() != id
+        && standby.waitsFor(newest.get(), timeOfMember)) {
       return null;
     }
-    writer = new PointWriter(host, members, options, id, timeline, newest);
+    Optional<Point> last = newest.isPresent() ? newest : newestOfAll(timeline.archive());
+    RetentionPeriod period =
+        new RetentionPeriod(host, options.retention(), last, !standby.hasRival());
+    writer = new PointWriter(host, members, options, id, timeline, newest, period);
     return writer;
+  }
+
+  private static Optional<Point> newestOf(Timeline timeline) throws IOException {
+    try {
+      return timeline.newest();
+    } catch (MissingKeyException e) {
+      throw e;
+    } catch (ArchiveException e) {
+      throw new ArchiveException(
+          e.getMessage()
+              + "; it is the newest point, so move it away to continue from the one before");
+    }
+  }
+
+  /// A new timeline gets the retention of the one before it.
+  private static Optional<Point> newestOfAll(Archive archive) throws IOException {
+    List<Point> points = new ArrayList<>();
+    for (long timeline : archive.timelines()) {
+      try {
+        archive.open(timeline).newest().ifPresent(points::add);
+      } catch (ArchiveException _) {
+        // It is damaged, or has another key.
+      }
+    }
+    return points.stream().max(Comparator.comparing(Point::time));
   }
 
   private void check(ClusterDescription cluster, PointWriter points) throws IOException {
     if (cluster.getTimeline() != points.timeline().id()) {
       throw new IOException("the endpoints belong to different clusters, or one was just restored");
-    }
-    Duration ahead = Duration.ofMillis(host.clock().millis() - cluster.getTimeMillis());
-    if (ahead.abs().compareTo(CLOCK_DIFFERENCE_MAX) > 0) {
-      throw new ArchiveException(
-          "the clocks of this machine and of a member differ by more than %d minutes; correct them"
-              .formatted(CLOCK_DIFFERENCE_MAX.toMinutes()));
     }
     if (points
         .last()
@@ -193,14 +259,19 @@ public final class Archiver {
   private void report(PointWriter points) {
     Point point = points.last().orElseThrow();
     try {
-      boolean isAhead = point.time().isAfter(host.now().plus(CLOCK_DIFFERENCE_MAX.multipliedBy(2)));
-      reporter.report(point, points.endedSpans(), isAhead);
+      boolean isAhead =
+          point.time().isAfter(host.now().plus(PointWriter.CLOCK_DIFFERENCE_MAX.multipliedBy(2)));
+      reporter.report(point, points.endedSpans(), points.problem(), isAhead);
       enter(
           isAhead
               ? "a clock was wrong, and points cannot be chosen by their time until %s; archive to another location"
                   .formatted(point.time().truncatedTo(ChronoUnit.HOURS).plus(Duration.ofHours(1)))
-              : "archiving timeline %016x of cluster %x to %s"
-                  .formatted(points.timeline().id(), point.source().cluster(), store.location()));
+              : "archiving timeline %016x of cluster %x to %s, with a retention of %s"
+                  .formatted(
+                      points.timeline().id(),
+                      point.source().cluster(),
+                      store.location(),
+                      RetentionPeriod.text(point.retention().orElseThrow())));
     } catch (EtcdException e) {
       enter("stores points, but cannot tell the cluster: " + e.getMessage());
     }

@@ -11,7 +11,9 @@ import io.quorate.archive.format.Point;
 import io.quorate.archive.format.Span;
 import io.quorate.archive.format.Timeline;
 import io.quorate.archive.format.Versions;
+import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Encoder;
+import io.quorate.kv.KeyDigest;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /// Stores bases in the background, so that a large keyspace delays no point. The chain of a
 /// keyspace goes on meanwhile, and takes the base when it has reached its revision.
@@ -32,7 +35,7 @@ final class Bases {
   private static final int THREADS = 4;
 
   /// So many keyspaces at a time get a base in place of an older one. The other threads are left to
-  /// keyspaces that have none.
+  /// keyspaces that have none, or none that can be trusted.
   private static final int RENEWAL_THREADS = 2;
 
   /// Spreads the renewals of keyspaces that are alike over several points.
@@ -119,9 +122,14 @@ final class Bases {
   /// Begins the bases that are missing or due.
   ///
   /// @param keyspaces their chains are stored, or have no links
+  /// @param isUrgent whether the base of a keyspace is replaced without waiting for its turn
   /// @return is complete when the first bases that this call has begun are stored or have failed
   CompletableFuture<Void> begin(
-      Timeline timeline, long point, List<Entry> keyspaces, BiPredicate<Chain, Base> isDue) {
+      Timeline timeline,
+      long point,
+      List<Entry> keyspaces,
+      Predicate<Entry> isUrgent,
+      BiPredicate<Chain, Base> isDue) {
     List<Task> missing = new ArrayList<>();
     List<Task> due = new ArrayList<>();
     for (Entry keyspace : keyspaces) {
@@ -129,7 +137,7 @@ final class Bases {
       if (chain == null || underWay.contains(keyspace.group())) {
         continue;
       }
-      if (chain.base().isEmpty()) {
+      if (chain.base().isEmpty() || isUrgent.test(keyspace)) {
         missing.add(task(timeline, point, keyspace, chain));
       } else if (isDue.test(chain, chain.base().get())) {
         due.add(task(timeline, point, keyspace, chain));
@@ -164,6 +172,7 @@ final class Bases {
             .setGroup(task.keyspace.group())
             .build();
     try (NewObject object = task.timeline.newBase(task.name)) {
+      KeyDigest.Builder written = new KeyDigest.Builder();
       ArchivePage last =
           members.stream(
               task.keyspace,
@@ -172,13 +181,30 @@ final class Bases {
               page -> {
                 Encoder versions = new Encoder();
                 page.getVersionsList().forEach(version -> Versions.write(version, versions));
-                var _ = object.append(versions.toBytes());
+                Bytes block = versions.toBytes();
+                Versions.read(block, written::add);
+                var _ = object.append(block);
               });
+      Optional<KeyDigest> digest = confirm(written.build(), last);
       object.store();
       int keyId = task.timeline.archive().cipher().keyId();
       return new Base(
-          task.name, last.getRevision(), object.length(), last.getScannedBytes(), keyId);
+          task.name, last.getRevision(), object.length(), last.getScannedBytes(), keyId, digest);
     }
+  }
+
+  /// Compares a base with the tree of keys, unless it comes from a member before release 0.7.
+  private static Optional<KeyDigest> confirm(KeyDigest written, ArchivePage last)
+      throws IOException {
+    if (!last.hasDigest()) {
+      return Optional.empty();
+    }
+    KeyDigest source = new KeyDigest(last.getDigest().getVersions(), last.getDigest().getSum());
+    if (!written.equals(source)) {
+      throw new IOException(
+          "it has %s, but the replica has %s; report this as a bug".formatted(written, source));
+    }
+    return Optional.of(source);
   }
 
   /// Gives a chain its new base, if it can use that. A base replaces another one only when an

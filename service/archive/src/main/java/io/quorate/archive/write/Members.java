@@ -8,6 +8,7 @@ import io.quorate.api.archive.ClusterDescription;
 import io.quorate.api.archive.ClusterSettings;
 import io.quorate.api.archive.DescribeClusterRequest;
 import io.quorate.api.archive.KeyspacePosition;
+import io.quorate.api.archive.ListArchivesRequest;
 import io.quorate.api.archive.ReadPositionRequest;
 import io.quorate.api.archive.ReadSettingsRequest;
 import io.quorate.api.archive.ReportArchiveResponse;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
@@ -86,6 +88,18 @@ final class Members {
                 .readAll(
                     ArchivesGrpc.getReadSettingsMethod(), ReadSettingsRequest.getDefaultInstance())
                 .getLast());
+  }
+
+  /// The last report of an archive.
+  Optional<ArchiveStatus> statusOf(String location) {
+    return ask(
+            CLUSTER,
+            client ->
+                client.call(ArchivesGrpc.getListMethod(), ListArchivesRequest.getDefaultInstance()))
+        .getArchivesList()
+        .stream()
+        .filter(each -> each.getLocation().equals(location))
+        .findFirst();
   }
 
   ReportArchiveResponse report(ArchiveStatus status) {

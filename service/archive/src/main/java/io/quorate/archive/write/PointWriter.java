@@ -18,6 +18,7 @@ import io.quorate.archive.format.Versions;
 import io.quorate.archive.store.ArchiveException;
 import io.quorate.archive.store.Cipher;
 import io.quorate.bytes.Bytes;
+import io.quorate.kv.RangeSize;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +35,10 @@ import org.jspecify.annotations.Nullable;
 /// Continues one timeline of an archive. Its state is the last stored point, so it goes on from
 /// there after any failure.
 final class PointWriter {
+  /// The times of points come from this process's clock. A wrong one would mislead restores, and
+  /// make the retention delete too much.
+  static final Duration CLOCK_DIFFERENCE_MAX = Duration.ofMinutes(5);
+
   private static final Duration ROUND_LIMIT_MIN = Duration.ofSeconds(2);
 
   /// Blocks and chains older than this are written again, so that the retention can delete their
@@ -51,6 +56,7 @@ final class PointWriter {
   private final Cut cut;
   private final Bases bases;
   private final Retention retention;
+  private final ChainCheck chains;
   private volatile Timeline timeline;
   private Optional<Point> last;
   private List<EndedSpan> endedSpans;
@@ -69,7 +75,8 @@ final class PointWriter {
       Archiver.Options options,
       long archiver,
       Timeline timeline,
-      Optional<Point> last)
+      Optional<Point> last,
+      RetentionPeriod period)
       throws IOException {
     this.host = host;
     this.members = members;
@@ -82,7 +89,8 @@ final class PointWriter {
     this.cut =
         new Cut(host, this::position, problems, options.interval().dividedBy(4), halfInterval());
     this.bases = new Bases(host, members, problems);
-    this.retention = new Retention(host, options.retention());
+    this.retention = new Retention(host, period);
+    this.chains = new ChainCheck(host);
   }
 
   private List<EndedSpan> readEndedSpans(Point point) throws IOException {
@@ -140,11 +148,16 @@ final class PointWriter {
   ///
   /// @return false if another archiver has stored it
   boolean write(ClusterDescription cluster) throws IOException, InterruptedException {
+    long describedNanos = host.environment().nanoTime();
+    requireClock(host.now(), cluster, describedNanos);
     clockLag = Duration.ofMillis(Math.max(0, cluster.getTimeMillis() - host.clock().millis()));
     List<Entry> keyspaces = withChains(follow(knownKeyspaces(), cluster));
     var _ =
-        host.await(bases.begin(timeline, nextNumber(), keyspaces, this::needsBase), halfInterval());
+        host.await(
+            bases.begin(timeline, nextNumber(), keyspaces, this::needsBaseAtOnce, this::needsBase),
+            halfInterval());
     Cut.Result positions = cut.take(keyspaces);
+    requireClock(Collections.max(List.of(positions.time(), host.now())), cluster, describedNanos);
     // A transaction may have reached a keyspace that was created during the cut.
     ClusterDescription after = positions.isFirstRound() ? cluster : members.describe();
     if (after.getTimeline() != timeline.id()) {
@@ -157,6 +170,23 @@ final class PointWriter {
               .map(bases::offerTo)
               .toList();
       return store(object, after, copied, positions);
+    } catch (IOException e) {
+      last.ifPresent(newest -> retention.noteRefusal(timeline, newest));
+      throw e;
+    }
+  }
+
+  /// Is also called after the cut, because the clock may jump while a point is being made.
+  private void requireClock(Instant own, ClusterDescription cluster, long describedNanos)
+      throws ArchiveException {
+    Instant ofMember =
+        Instant.ofEpochMilli(cluster.getTimeMillis())
+            .plusNanos(host.environment().nanoTime() - describedNanos);
+    Duration ahead = Duration.between(ofMember, own);
+    if (ahead.abs().compareTo(CLOCK_DIFFERENCE_MAX) > 0) {
+      throw new ArchiveException(
+          "the clocks of this machine and of a member differ by more than %d minutes; correct them"
+              .formatted(CLOCK_DIFFERENCE_MAX.toMinutes()));
     }
   }
 
@@ -206,17 +236,37 @@ final class PointWriter {
     return members.position(keyspace, request.build());
   }
 
+  /// A replica that gives the size of a keyspace also gives the digest of a base.
+  private boolean needsBaseAtOnce(Entry keyspace) {
+    Base base = keyspace.base().orElseThrow();
+    return chains.isBroken(base) || (base.digest().isEmpty() && keyspace.size().isPresent());
+  }
+
+  /// Why the last point may not restore what it lists; empty if no reason is known.
+  String problem() {
+    Point point = last.orElseThrow();
+    long broken =
+        point.entries().stream()
+            .filter(entry -> entry.base().filter(chains::isBroken).isPresent())
+            .count();
+    if (broken > 0) {
+      return "objects have disappeared, and %d keyspaces wait for new bases".formatted(broken);
+    }
+    return point.doubtfulUntil().equals(point.stamp())
+        ? "bases from a release before 0.7 may lack keys, and are replaced when the members are upgraded"
+        : "";
+  }
+
   private boolean needsBase(Chain chain, Base base) {
     return Bases.isOutgrown(chain, base)
         || isOld(base.name().point(), chain.neededLinks() > 0 ? 1 : IDLE_RENEWAL_AGES)
-        || base.keyId() != keyId()
-        || retention.isBroken(base);
+        || base.keyId() != keyId();
   }
 
   private boolean isOld(Extent block) {
     return !block.isNone()
         && (isOld(block.point(), 1)
-            || block.point() < retention.damagedBefore()
+            || chains.mayLack(block)
             || last.orElseThrow().source().keyId() != keyId());
   }
 
@@ -225,7 +275,7 @@ final class PointWriter {
   }
 
   private boolean isOld(long point, int renewalAges) {
-    Duration age = Collections.min(List.of(RENEWAL_AGE_MAX, options.retention()));
+    Duration age = Collections.min(List.of(RENEWAL_AGE_MAX, retention.period()));
     return nextNumber() - point > renewalAges * age.dividedBy(options.interval());
   }
 
@@ -255,7 +305,9 @@ final class PointWriter {
             settingsBlock(object, cluster),
             spansBlock(object, ended),
             whole,
-            entries);
+            entries,
+            Optional.of(retention.period()),
+            doubtfulUntil(stamp, entries));
     if (!object.store(point)) {
       return false;
     }
@@ -263,6 +315,12 @@ final class PointWriter {
     settingsHash = cluster.getSettingsHash();
     note(point);
     return true;
+  }
+
+  private Stamp doubtfulUntil(Stamp now, List<Entry> entries) {
+    return entries.stream().anyMatch(entry -> entry.isDoubtfulIn(now.point()))
+        ? now
+        : last.map(Point::doubtfulUntil).orElse(Stamp.ZERO);
   }
 
   private Point.Source source(ClusterDescription cluster) {
@@ -310,7 +368,11 @@ final class PointWriter {
         entry.chain(),
         leases,
         position.getEpoch(),
-        Optional.of(span));
+        Optional.of(span),
+        position.hasSize()
+            ? Optional.of(
+                new RangeSize(position.getSize().getKeys(), position.getSize().getValueBytes()))
+            : Optional.empty());
   }
 
   private Extent settingsBlock(NewObject object, ClusterDescription cluster) throws IOException {
@@ -340,5 +402,6 @@ final class PointWriter {
     bases.settle(stored);
     problems.resolve(stored);
     retention.follow(timeline, stored);
+    chains.follow(timeline, stored);
   }
 }

@@ -12,10 +12,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Tells the cluster of each stored point, for its findings, metrics and console.
+/// Tells the cluster of an archiver's start, its points and its failures, for its findings, metrics
+/// and console.
 final class Reporter {
   /// Keeps a report well below the limit of the servers.
   private static final int SPANS_MAX = 4000;
+
+  private static final int PROBLEM_LENGTH_MAX = 1000;
 
   private final Host host;
   private final Members members;
@@ -30,11 +33,44 @@ final class Reporter {
     this.location = location;
   }
 
+  /// Makes the archive known, so that the cluster notices if it never gets a point.
+  void reportStart(Duration interval) {
+    if (members.statusOf(location).isEmpty()) {
+      var _ =
+          members.report(
+              ArchiveStatus.newBuilder()
+                  .setLocation(location)
+                  .setAgeMaxMillis(Point.ageMax(interval).toMillis())
+                  .build());
+    }
+  }
+
+  /// Adds a failure to the last report. While that has a recent point, the failure may be brief, or
+  /// that of a standby, and is left out.
+  void reportFailure(String reason) {
+    String problem = reason.substring(0, Math.min(reason.length(), PROBLEM_LENGTH_MAX));
+    ArchiveStatus known = members.statusOf(location).orElse(null);
+    if (known == null
+        || known.getCoverage().getProblem().equals(problem)
+        || (known.getCoverage().getSpansCount() > 0
+            && known.getAgeMillis() < known.getAgeMaxMillis() / 2)) {
+      return;
+    }
+    reported = Optional.empty();
+    var _ =
+        members.report(
+            known.toBuilder()
+                .setCoverage(known.getCoverage().toBuilder().setProblem(problem))
+                .build());
+  }
+
+  /// @param problem empty if the point can be restored
   /// @param isAhead whether the time of the point is in the future, which is reported as a problem
-  void report(Point point, List<EndedSpan> ended, boolean isAhead) {
+  void report(Point point, List<EndedSpan> ended, String problem, boolean isAhead) {
     Duration ageMax = Point.ageMax(point.source().interval());
     Instant recent = point.time().minus(ageMax);
-    ArchiveCoverage coverage = coverage(point, ended, recent);
+    ArchiveCoverage coverage =
+        coverage(point, ended, recent).toBuilder().setProblem(problem).build();
     ArchiveStatus.Builder status =
         ArchiveStatus.newBuilder()
             .setLocation(location)

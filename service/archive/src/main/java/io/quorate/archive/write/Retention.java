@@ -16,22 +16,25 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
 /// Deletes, in the background, what no restore within the period needs.
 ///
 /// The last point before the period stays, however old it is, with all that it refers to. So each
 /// keyspace that exists keeps its newest state. A point becomes the [oldest][Point#oldest] before
-/// its predecessors are deleted, so readers do not look for them.
+/// its predecessors are deleted, so readers do not look for them. Only a store that refuses writes
+/// is cleaned without that, because it is probably full.
 final class Retention {
   private static final Duration PASS_INTERVAL_MAX = Duration.ofHours(1);
   private static final int PASSES_PER_PERIOD = 8;
+  private static final Duration PASS_INTERVAL_WHEN_FULL = Duration.ofMinutes(1);
+
+  /// A store counts as full when so many points in a row have failed, although it could be read.
+  private static final int REFUSALS_OF_FULL_STORE = 5;
 
   /// The objects to which a point refers.
   private static final class Needed {
@@ -50,24 +53,22 @@ final class Retention {
   }
 
   private final Host host;
-  private final Duration period;
-  private final Set<Base.Name> broken = ConcurrentHashMap.newKeySet();
+  private final RetentionPeriod period;
+  private final PeriodicTask task;
   private volatile Stamp oldest = Stamp.ZERO;
-  private volatile long damagedBefore;
-  private volatile boolean isPassing;
-  private long nextPassNanos;
+  private int refusals;
 
   /// When this began, by both clocks. A clock that jumps ahead must not shorten the period.
   private final Instant begun;
 
   private final long begunNanos;
 
-  Retention(Host host, Duration period) {
+  Retention(Host host, RetentionPeriod period) {
     this.host = host;
     this.period = period;
     this.begun = host.now();
     this.begunNanos = host.environment().nanoTime();
-    this.nextPassNanos = begunNanos;
+    this.task = new PeriodicTask(host, "cannot delete old points");
   }
 
   /// The oldest point that the next point has to keep.
@@ -75,93 +76,58 @@ final class Retention {
     return oldest;
   }
 
-  /// Whether the base is cut short, or it or a point with a link after it has disappeared.
-  boolean isBroken(Base base) {
-    return broken.contains(base.name());
+  Duration period() {
+    return period.present();
   }
 
-  /// A point before this one has disappeared, so blocks from there should be written again.
-  long damagedBefore() {
-    return damagedBefore;
-  }
-
-  /// Begins a pass if one is due.
+  /// A point was stored.
   void follow(Timeline timeline, Point stored) {
-    long now = host.environment().nanoTime();
-    if (isPassing || now - nextPassNanos < 0) {
-      return;
-    }
-    isPassing = true;
-    nextPassNanos =
-        now
-            + Collections.min(List.of(PASS_INTERVAL_MAX, period.dividedBy(PASSES_PER_PERIOD)))
-                .toNanos();
-    host.threads()
-        .execute(() -> {
-          try {
-            pass(timeline, stored);
-          } catch (IOException e) {
-            host.log().accept("cannot delete old points: " + e.getMessage());
-          } finally {
-            isPassing = false;
-          }
-        });
+    refusals = 0;
+    passIfDue(timeline, stored, stored.time(), false);
   }
 
-  private void pass(Timeline timeline, Point newest) throws IOException {
-    NavigableMap<Long, Long> points = timeline.listPoints(Integer.MAX_VALUE);
-    Map<Base.Name, Long> bases = timeline.listBases();
+  /// The point after `newest` could not be stored.
+  void noteRefusal(Timeline timeline, Point newest) {
+    if (++refusals >= REFUSALS_OF_FULL_STORE) {
+      passIfDue(timeline, newest, host.now(), true);
+    }
+  }
+
+  private void passIfDue(Timeline timeline, Point newest, Instant now, boolean isFull) {
+    period.advance(newest, isFull);
+    Instant steady = begun.plusNanos(host.environment().nanoTime() - begunNanos);
+    Instant begin = Collections.min(List.of(now, steady)).minus(period());
+    Duration intervalMax = isFull ? PASS_INTERVAL_WHEN_FULL : PASS_INTERVAL_MAX;
+    task.runIfDue(
+        Collections.min(List.of(intervalMax, period().dividedBy(PASSES_PER_PERIOD))),
+        () -> pass(timeline, newest, begin, isFull));
+  }
+
+  private void pass(Timeline timeline, Point newest, Instant begin, boolean isFull)
+      throws IOException {
+    NavigableSet<Long> points = timeline.listPoints(Integer.MAX_VALUE).navigableKeySet();
+    Set<Base.Name> bases = timeline.listBases().keySet();
     // A writer that has slept for a whole period may have used the number of a deleted point.
     if (points.isEmpty()
-        || timeline.point(points.lastKey()).source().archiver() != newest.source().archiver()) {
+        || timeline.point(points.last()).source().archiver() != newest.source().archiver()) {
       return;
     }
-    noteMissing(newest, points.navigableKeySet(), bases);
-    var _ = timeline.archive().create(timeline.id()); // its announcement is the oldest object
-    Instant steady = begun.plusNanos(host.environment().nanoTime() - begunNanos);
-    Instant begin = Collections.min(List.of(newest.time(), steady)).minus(period);
-    long next =
-        PointSearch.last(
-            newest.oldest().point(),
-            newest.number(),
-            each -> !timeline.timeOf(each).isAfter(begin));
-    if (next > newest.oldest().point()) {
-      oldest = new Stamp(next, timeline.timeOf(next));
-    }
-    delete(
-        timeline,
-        timeline.point(newest.oldest().point()),
-        points.navigableKeySet(),
-        bases.keySet());
-  }
-
-  /// Somebody else may delete objects, such as a lifecycle rule of the bucket.
-  private void noteMissing(Point newest, NavigableSet<Long> points, Map<Base.Name, Long> bases) {
-    LongPredicate isMissing = number -> number != 0 && !points.contains(number);
-    broken.clear();
-    boolean lacksBlock =
-        isMissing.test(newest.settings().point()) || isMissing.test(newest.endedSpans().point());
-    for (Entry entry : newest.entries()) {
-      lacksBlock |= isMissing.test(entry.leases().block().point());
-      if (entry.base().isPresent()
-          && (bases.getOrDefault(entry.base().get().name(), -1L) != entry.base().get().length()
-              || entry.chain().orElseThrow().keptPoints(newest.oldest()).anyMatch(isMissing))) {
-        broken.add(entry.base().get().name());
-      }
-    }
-    if (lacksBlock || !broken.isEmpty()) {
-      damagedBefore = newest.number();
-      host.log()
-          .accept(
-              "objects have disappeared from the archive, so %d keyspaces get new bases; run 'quorate archive verify', and check the rules of the store"
-                  .formatted(broken.size()));
+    Stamp known = Stamp.later(oldest, newest.oldest());
+    OptionalLong next =
+        PointSearch.lastIntact(
+            points.subSet(known.point(), false, newest.number(), true),
+            each -> !timeline.point(each).time().isAfter(begin));
+    oldest = next.isPresent() ? timeline.point(next.getAsLong()).stamp() : known;
+    long kept = (isFull ? oldest : newest.oldest()).point();
+    if (points.contains(kept)) {
+      delete(timeline, timeline.point(kept), points, bases);
     }
   }
 
   private static void delete(
       Timeline timeline, Point kept, NavigableSet<Long> points, Set<Base.Name> bases)
       throws IOException {
-    Needed needed = neededBy(timeline, kept);
+    Needed needed = neededBy(timeline, kept, points);
     ObjectStore store = timeline.archive().store();
     for (long number : points.headSet(kept.number())) {
       if (!needed.points.contains(number)) {
@@ -183,13 +149,15 @@ final class Retention {
   }
 
   /// A keyspace that the point lacks keeps the last point that has it.
-  private static Needed neededBy(Timeline timeline, Point kept) throws IOException {
+  private static Needed neededBy(Timeline timeline, Point kept, Set<Long> points)
+      throws IOException {
     Needed needed = new Needed();
     needed.add(kept);
     kept.entries().forEach(needed::add);
     Map<Long, List<Span>> earlier =
         kept.latestSpans()
             .filter(span -> span.last().point() < kept.number())
+            .filter(span -> points.contains(span.last().point()))
             .collect(
                 Collectors.groupingBy(
                     span -> span.last().point(), TreeMap::new, Collectors.toList()));

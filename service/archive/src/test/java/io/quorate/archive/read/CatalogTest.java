@@ -16,6 +16,7 @@ import io.quorate.archive.format.Stamp;
 import io.quorate.archive.format.Timeline;
 import io.quorate.archive.store.Cipher;
 import io.quorate.archive.store.DirectoryStore;
+import io.quorate.kv.RangeSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,14 +76,16 @@ class CatalogTest {
                 Extent.NONE,
                 object.append(EndedSpan.encode(ended)),
                 Optional.of(latest.get(Span.ALL)),
-                List.of(entry(latest.get("default")), entry(latest.get("blue")))));
+                List.of(entry(latest.get("default")), entry(latest.get("blue"))),
+                Optional.of(Duration.ofDays(1)),
+                Stamp.ZERO));
       }
     }
   }
 
   private static Entry entry(Span span) {
     Chain chain = Chain.after(5);
-    Base base = new Base(new Base.Name(span.group(), 1, 1), 5, 0, 0, 0);
+    Base base = new Base(new Base.Name(span.group(), 1, 1), 5, 0, 0, 0, Optional.empty());
     return new Entry(
         span.keyspace(),
         span.group(),
@@ -90,7 +93,8 @@ class CatalogTest {
         Optional.of(chain.withBase(base, chain.size()).withRevision(span.revision())),
         Entry.Leases.UNKNOWN,
         1,
-        Optional.of(span));
+        Optional.of(span),
+        Optional.of(new RangeSize(span.last().point(), 0)));
   }
 
   @Test
@@ -135,13 +139,20 @@ class CatalogTest {
   }
 
   @Test
-  void a_timeline_must_be_chosen_only_if_clusters_were_archived_at_the_same_time()
-      throws IOException {
+  void a_timeline_must_be_chosen_unless_the_time_decides() throws IOException {
     write(2, 0, 10);
     write(1, 20, 30, 40);
     assertThat(catalog().clusterAt(at(15)).timeline().id()).isEqualTo(2);
     assertThat(catalog().clusterAt(at(25)).timeline().id()).isEqualTo(1);
-    assertThat(catalog().clusterAt(Catalog.LATEST).timeline().id()).isEqualTo(1);
+    String former = "0002 from %s to %s, keyspaces: 2, keys: 4".formatted(at(0), at(10));
+    assertThat(catalog().clusterAt(at(25)).warnings()).singleElement().asString().contains(former);
+    assertThatThrownBy(() -> catalog().clusterAt(Catalog.LATEST))
+        .hasMessageContainingAll("--timeline", former, "keys: 6");
+    assertThatThrownBy(() -> catalog().partialClusterAt(Catalog.LATEST))
+        .hasMessageContaining(former);
+    assertThat(Catalog.of(archive(), OptionalLong.of(2)).clusterAt(at(0)).reached())
+        .as("the revisions of all timelines")
+        .containsEntry("blue", 30L);
     write(3, 25, 35);
     for (Instant time : List.of(at(30), Catalog.LATEST)) {
       assertThatThrownBy(() -> catalog().keyspaceAt("blue", time))

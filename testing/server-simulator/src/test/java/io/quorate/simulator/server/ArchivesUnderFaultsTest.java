@@ -26,6 +26,14 @@ class ArchivesUnderFaultsTest {
   }
 
   @SlowTest
+  @Test
+  void an_archive_outlasts_a_second_archiver_a_full_store_and_lost_objects() {
+    var _ =
+        Seeds.of(1, 1, 5)
+            .forEach(seed -> RandomArchives.simulateTroubledStore(seed, EngineName.RAFT));
+  }
+
+  @SlowTest
   @ParameterizedTest
   @EnumSource
   void restores_match_the_history(EngineName engine) {

@@ -57,9 +57,14 @@ final class RandomArchives {
   private static final Rule RETAINED = new Rule("WrongClocksDeleteNothing");
   private static final Rule REPORTED = new Rule("AStoppedArchiveIsReported");
 
+  private static final Rule STANDBY = new Rule("ASecondArchiverDeletesNothing");
+  private static final Rule FAILURES = new Rule("AFailingArchiveIsReported");
+
   private static final int MEMBERS = 4;
+  private static final Duration RETENTION = Duration.ofMinutes(1);
+  private static final Duration LONG_RETENTION = Duration.ofDays(90);
   private static final Archiver.Options OPTIONS =
-      new Archiver.Options(Duration.ofSeconds(1), Duration.ofMinutes(1));
+      new Archiver.Options(Duration.ofSeconds(1), Optional.of(RETENTION));
   private static final Duration CALM = Duration.ofSeconds(12);
   private static final Duration SOON = Duration.ofSeconds(40);
   private static final int FAULTS = 16;
@@ -108,6 +113,19 @@ final class RandomArchives {
   /// The same for an archiver whose clock jumps.
   static long simulateWrongClock(long seed, EngineName engine) {
     return simulate(seed, engine, RandomArchives::shiftClock);
+  }
+
+  /// The same for archivers with different retentions, and a store that fills up and loses its
+  /// objects.
+  static long simulateTroubledStore(long seed, EngineName engine) {
+    return simulate(
+        seed,
+        engine,
+        (run, checks) -> {
+          run.competeForRetention(checks);
+          run.fillStore(checks);
+          run.loseObjects(checks);
+        });
   }
 
   private static long simulate(
@@ -217,6 +235,10 @@ final class RandomArchives {
   }
 
   private void startArchiver(ClientRoute route) {
+    startArchiver(route, OPTIONS.retention());
+  }
+
+  private void startArchiver(ClientRoute route, Optional<Duration> retention) {
     SimulatedClientProcess process = cluster.clientProcess().via(route);
     SimulatedStore.Connection connection = store.new Connection(process, () -> hasFaults);
     List<Endpoint> endpoints = new ArrayList<>(cluster.endpoints());
@@ -240,7 +262,7 @@ final class RandomArchives {
               }
               return Cipher.NONE;
             },
-            OPTIONS);
+            new Archiver.Options(OPTIONS.interval(), retention));
     killsOfArchivers.add(() -> {
       connection.close();
       members.forEach(EtcdClient::close);
@@ -321,7 +343,7 @@ final class RandomArchives {
     hasTransactions = false;
     var _ = loseTenant(checks);
     // For another period, the chains of the other keyspaces need the same point.
-    world.advance(OPTIONS.retention().multipliedBy(2).plus(CALM));
+    world.advance(RETENTION.multipliedBy(2).plus(CALM));
     checks.restoreEachSpan();
     tenants.remove("single").close();
     cluster.await(
@@ -362,10 +384,63 @@ final class RandomArchives {
     DATED.require(last.time().isAfter(newest), "the archiver has not gone on: %s", log);
     RETAINED.require(
         last.oldest().point() == 1
-            || last.oldest().time().isBefore(clock.instant().minus(OPTIONS.retention())),
+            || last.oldest().time().isBefore(clock.instant().minus(RETENTION)),
         "at %s, the oldest point is %s",
         clock.instant(),
         last.oldest());
+  }
+
+  private void replaceArchiver(Optional<Duration> retention) {
+    killsOfArchivers.remove().run();
+    startArchiver(ClientRoute.DIRECT, retention);
+  }
+
+  private void competeForRetention(RestoreChecks checks) {
+    hasTransactions = false;
+    replaceArchiver(Optional.of(LONG_RETENTION));
+    awaitWholePoint(checks);
+    replaceArchiver(Optional.empty());
+    world.advance(CALM);
+    long active = awaitWholePoint(checks).source().archiver();
+    startArchiver(ClientRoute.DIRECT);
+    world.advance(CALM);
+    STANDBY.require(
+        awaitWholePoint(checks).source().archiver() == active,
+        "the second archiver has taken over: %s",
+        log);
+
+    // Not even a full store lets the successor shorten the retention.
+    killsOfArchivers.remove().run();
+    tenants.values().forEach(ArchivedTenant::stopWriting);
+    world.advance(RETENTION);
+    store.limit(0);
+    long bytes = store.bytes();
+    world.advance(SOON);
+    Optional<Duration> kept = checks.newest().flatMap(Point::retention);
+    STANDBY.require(
+        store.bytes() == bytes && kept.equals(Optional.of(LONG_RETENTION)),
+        "the retention is %s: %s",
+        kept,
+        log);
+  }
+
+  private void fillStore(RestoreChecks checks) {
+    FAILURES.require(isReported(), "no finding says that the store is full: %s", log);
+    long bytes = store.bytes();
+    replaceArchiver(OPTIONS.retention());
+    world.await("AFullStoreIsCleaned", RETENTION, () -> store.bytes() < bytes);
+    store.limit(Integer.MAX_VALUE);
+    world.advance(CALM);
+    awaitWholePoint(checks);
+    checks.restoreEachSpan();
+    checks.verify();
+    FAILURES.require(!isReported(), "a working archive is reported: %s", log);
+  }
+
+  private void loseObjects(RestoreChecks checks) {
+    store.deleteAll();
+    world.advance(Duration.ofMinutes(1).plus(CALM));
+    tenants.keySet().forEach(checks::restoreLatest);
   }
 
   private void injectFault() {
@@ -438,10 +513,11 @@ final class RandomArchives {
     advance(CALM.multipliedBy(2), checks);
     checks.restoreEachSpan();
     checks.verify();
+    STEADY.forEach(checks::restoreWithoutBase);
     Point newest = awaitWholePoint(checks);
     Duration kept = Duration.between(newest.oldest().time(), newest.time());
     PRUNED.require(
-        kept.compareTo(OPTIONS.retention()) >= 0 && newest.oldest().point() > 1,
+        kept.compareTo(RETENTION) >= 0 && newest.oldest().point() > 1,
         "the points from %s to %s are kept",
         newest.oldest(),
         newest.stamp());

@@ -139,7 +139,7 @@ final class RestoreChecks implements AutoCloseable {
   }
 
   private void restoreCluster(Selection selection, Instant time) throws IOException {
-    new Extraction(selection, _ -> {}).writeCluster(file);
+    requireAsChosen(selection, new Extraction(selection, false, _ -> {}).writeCluster(file));
     Map<Bytes, List<Bytes>> shared = new TreeMap<>();
     try (EtcdBackup all = EtcdBackup.open(file)) {
       for (EtcdBackup backup : all.keyspaces()) {
@@ -179,10 +179,44 @@ final class RestoreChecks implements AutoCloseable {
   }
 
   private void restore(Selection selection) throws IOException {
-    new Extraction(selection, _ -> {}).writeKeys(file);
+    requireAsChosen(selection, new Extraction(selection, false, _ -> {}).writeKeys(file));
     try (EtcdBackup backup = EtcdBackup.open(file)) {
       var _ = compare(backup, selection.keyspaces().getFirst());
     }
+  }
+
+  /// An older base must not hide that the retention has deleted too much.
+  private static void requireAsChosen(Selection chosen, Selection written) {
+    READABLE.require(written.equals(chosen), "%s", written.warnings());
+  }
+
+  /// Without its newest base, a keyspace comes from an older one, or from its last good point.
+  void restoreWithoutBase(String keyspace) {
+    check(catalog -> {
+      Selection.State latest = catalog.keyspaceAt(keyspace, Catalog.LATEST).keyspaces().getFirst();
+      String base =
+          catalog
+              .timelines()
+              .getFirst()
+              .timeline()
+              .nameOf(latest.entry().base().orElseThrow().name());
+      Catalog damaged =
+          Catalog.of(new Archive(store.without(base), Cipher.NONE), OptionalLong.empty());
+      Selection written =
+          new Extraction(damaged.partialClusterAt(Catalog.LATEST), true, _ -> {})
+              .writeCluster(file);
+      try (EtcdBackup all = EtcdBackup.open(file)) {
+        for (Selection.State state : written.keyspaces()) {
+          var _ =
+              compare(
+                  all.keyspaces().stream()
+                      .filter(each -> each.isOf(state.entry().name()))
+                      .findFirst()
+                      .orElseThrow(),
+                  state);
+        }
+      }
+    });
   }
 
   /// A point has no write that began after its time, and each that was acknowledged before its cut

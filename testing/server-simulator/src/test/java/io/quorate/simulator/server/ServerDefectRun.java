@@ -53,6 +53,7 @@ public final class ServerDefectRun implements DefectSimulation {
 
   private static final String ABSENT_TENANT = "absent-tenant";
   private static final String WRONG_CLOCK = "wrong-clock";
+  private static final String TROUBLED_STORE = "troubled-store";
 
   /// Precedes the name of an engine if a defect cannot have an effect with the other one.
   private static final String ON = " on ";
@@ -110,6 +111,9 @@ public final class ServerDefectRun implements DefectSimulation {
     }
     if (name.equals(ABSENT_TENANT)) {
       return seed -> brokenRule(() -> RandomArchives.simulateAbsentTenant(seed, engine));
+    }
+    if (name.equals(TROUBLED_STORE)) {
+      return seed -> brokenRule(() -> RandomArchives.simulateTroubledStore(seed, engine));
     }
     if (name.equals(WRONG_CLOCK)) {
       return seed -> brokenRule(() -> RandomArchives.simulateWrongClock(seed, engine));

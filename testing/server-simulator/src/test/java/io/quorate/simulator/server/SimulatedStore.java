@@ -20,9 +20,23 @@ final class SimulatedStore implements ObjectStore {
 
   private final NavigableMap<String, Bytes> objects = new TreeMap<>();
   private boolean isDown;
+  private long bytesMax = Long.MAX_VALUE;
 
   void setDown(boolean down) {
     isDown = down;
+  }
+
+  /// @param room how many more bytes the store takes
+  void limit(long room) {
+    bytesMax = bytes() + room;
+  }
+
+  long bytes() {
+    return objects.values().stream().mapToLong(Bytes::length).sum();
+  }
+
+  void deleteAll() {
+    objects.clear();
   }
 
   /// A copy that lacks one object.
@@ -40,6 +54,9 @@ final class SimulatedStore implements ObjectStore {
 
   @Override
   public boolean create(String name, FileChannel content) throws IOException {
+    if (bytesMax < Long.MAX_VALUE && bytes() + content.size() > bytesMax) {
+      throw new IOException("the store is full");
+    }
     ByteBuffer bytes = ByteBuffer.allocate((int) content.size());
     while (bytes.hasRemaining() && content.read(bytes, bytes.position()) >= 0) {}
     return objects.putIfAbsent(name, Bytes.wrap(bytes.array())) == null;

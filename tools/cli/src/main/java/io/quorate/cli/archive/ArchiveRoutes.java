@@ -61,7 +61,8 @@ public final class ArchiveRoutes {
         archive.getLocation(),
         now,
         archive.getAgeMillis(),
-        archive.getAgeMillis() > archive.getAgeMaxMillis(),
+        archive.getAgeMillis() > archive.getAgeMaxMillis()
+            || !archive.getCoverage().getProblem().isEmpty(),
         periods.entrySet().stream()
             .map(each -> new Restorable(each.getKey(), each.getValue()))
             .toList());

@@ -1,5 +1,6 @@
 package io.quorate.cli.archive;
 
+import io.quorate.archive.format.Stamp;
 import io.quorate.archive.read.Selection;
 import java.io.PrintWriter;
 import java.util.List;
@@ -23,11 +24,12 @@ public record ChosenPoint(
   @SuppressWarnings("exports") // the type is exported to the other commands
   public static ChosenPoint of(Selection selection, boolean isCluster) {
     Selection.State first = selection.keyspaces().getFirst();
+    Stamp stamp = isCluster ? selection.point().stamp() : first.stamp();
     return new ChosenPoint(
         selection.timeline().archive().store().location(),
         "%016x".formatted(selection.timeline().id()),
-        selection.point().number(),
-        selection.point().time().toString(),
+        stamp.point(),
+        stamp.time().toString(),
         isCluster ? null : first.entry().name(),
         isCluster ? null : first.revision(),
         first.isBetweenPoints(),

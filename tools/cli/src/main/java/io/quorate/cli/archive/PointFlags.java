@@ -1,11 +1,13 @@
 package io.quorate.cli.archive;
 
 import io.quorate.archive.read.Catalog;
+import io.quorate.archive.read.Extraction;
 import io.quorate.archive.read.Selection;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -31,6 +33,12 @@ public final class PointFlags {
       paramLabel = "NUMBER",
       description = "Take the keyspace at this revision, which may be between two points.")
   private @Nullable Long revision;
+
+  @Option(
+      names = "--allow-partial",
+      description =
+          "If the point lacks a keyspace, or its objects are damaged, take the keyspace from its last good point. Transactions over keyspaces may then be split.")
+  private boolean allowsPartial;
 
   /// "15m ago" refers to the start of the command.
   private final Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
@@ -62,8 +70,19 @@ public final class PointFlags {
   }
 
   public Selection keyspace(Catalog catalog, String name) throws IOException {
-    return revision == null
-        ? catalog.keyspaceAt(name, time())
-        : catalog.keyspaceAtRevision(name, revision);
+    if (revision != null) {
+      return catalog.keyspaceAtRevision(name, revision);
+    }
+    return allowsPartial
+        ? catalog.partialKeyspaceAt(name, time())
+        : catalog.keyspaceAt(name, time());
+  }
+
+  public Selection cluster(Catalog catalog) throws IOException {
+    return allowsPartial ? catalog.partialClusterAt(time()) : catalog.clusterAt(time());
+  }
+
+  public Extraction extraction(Selection selection, LongConsumer progress) {
+    return new Extraction(selection, allowsPartial, progress);
   }
 }

@@ -1,7 +1,6 @@
 package io.quorate.cli.keyspace;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.quorate.archive.read.Extraction;
 import io.quorate.archive.read.Selection;
 import io.quorate.archive.store.Cipher;
 import io.quorate.archive.store.Locations;
@@ -153,11 +152,11 @@ final class RestoreCommand extends ClusterCommand {
     file.toFile().deleteOnExit();
     try (ObjectStore store = archive.store(location)) {
       Selection selection = point.keyspace(timeline.catalog(store, cipher), sourceName());
-      ChosenPoint chosen = ChosenPoint.of(selection, false);
-      chosen.print(err());
+      ChosenPoint chosen;
       try (ByteProgress progress = new ByteProgress(progress(), "read from the archive")) {
-        new Extraction(selection, progress).writeKeys(file);
+        chosen = ChosenPoint.of(point.extraction(selection, progress).writeKeys(file), false);
       }
+      chosen.print(err());
       return restore(file, chosen);
     } finally {
       Files.deleteIfExists(file);

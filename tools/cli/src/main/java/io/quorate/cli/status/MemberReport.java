@@ -44,12 +44,13 @@ record MemberReport(
     List<Versions.OfMember> memberVersions,
     List<MemoryAccount> memory,
     @Nullable PlacementGrid placement,
-    @Nullable Verdict health) {
+    @Nullable Verdict health,
+    List<ArchiveSummary> archives) {
   private static final Set<String> NO_ANSWER = Set.of("UNAVAILABLE", "DEADLINE_EXCEEDED");
 
   /// Without versions.
   MemberReport(String endpoint, @Nullable String problem, @Nullable Member member) {
-    this(endpoint, problem, member, null, null, null, List.of(), List.of(), null, null);
+    this(endpoint, problem, member, null, null, null, List.of(), List.of(), null, null, List.of());
   }
 
   /// The answer of a member.
@@ -160,7 +161,9 @@ record MemberReport(
     } catch (EtcdException e) {
       return unreachable(endpoint.toString(), problem(e.failure()));
     }
-    MemberReport report = askReplica(endpoint, client, keyspace);
+    MemberReport report =
+        askReplica(endpoint, client, keyspace)
+            .withArchives(verdict.isPresent() ? ArchiveSummary.ask(client) : List.of());
     return report.withHealth(
         verdict.orElseGet(() ->
             report.problem == null
@@ -243,7 +246,23 @@ record MemberReport(
         memberVersions,
         memory,
         grid,
-        health);
+        health,
+        archives);
+  }
+
+  private MemberReport withArchives(List<ArchiveSummary> known) {
+    return new MemberReport(
+        endpoint,
+        problem,
+        member,
+        version,
+        clusterVersion,
+        timeline,
+        memberVersions,
+        memory,
+        placement,
+        health,
+        known);
   }
 
   MemberReport withHealth(@Nullable Verdict verdict) {
@@ -257,7 +276,8 @@ record MemberReport(
         memberVersions,
         memory,
         placement,
-        verdict);
+        verdict,
+        archives);
   }
 
   /// With the versions that the member names.
@@ -273,7 +293,8 @@ record MemberReport(
         all,
         memory,
         placement,
-        health);
+        health,
+        archives);
   }
 
   MemberReport with(List<MemoryAccount> accounts) {
@@ -287,7 +308,8 @@ record MemberReport(
         memberVersions,
         accounts,
         placement,
-        health);
+        health,
+        archives);
   }
 
   MemberReport withVersion(@Nullable String release) {
@@ -301,7 +323,8 @@ record MemberReport(
         memberVersions,
         memory,
         placement,
-        health);
+        health,
+        archives);
   }
 
   /// If the member does not answer at all, the text says it without the code.

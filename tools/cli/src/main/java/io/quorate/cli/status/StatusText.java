@@ -95,6 +95,7 @@ final class StatusText {
         .forEach(out::println);
     Versions.lines(reports).forEach(out::println);
     Timelines.lines(reports).forEach(out::println);
+    ArchiveSummary.lines(reports).forEach(out::println);
     if (reports.stream().allMatch(MemberReport::lacksReplica)) {
       out.println(
           "No endpoint holds this keyspace: 'quorate placement show --keyspace NAME' names its members.");

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class TimelinesTest {
   private static MemberReport on(String timeline, String endpoint) {
     return new MemberReport(
-        endpoint, null, null, "0.6", "0.6", timeline, List.of(), List.of(), null, null);
+        endpoint, null, null, "0.6", "0.6", timeline, List.of(), List.of(), null, null, List.of());
   }
 
   @Test

@@ -42,7 +42,17 @@ class VersionsTest {
 
   private static MemberReport upgraded(String clusterVersion) {
     return new MemberReport(
-        "new:1", null, OLD.member(), "0.5", clusterVersion, null, MIXED, List.of(), null, null);
+        "new:1",
+        null,
+        OLD.member(),
+        "0.5",
+        clusterVersion,
+        null,
+        MIXED,
+        List.of(),
+        null,
+        null,
+        List.of());
   }
 
   private static MemberReport oldMember() {
