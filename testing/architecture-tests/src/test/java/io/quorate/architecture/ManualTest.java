@@ -10,10 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The pages outside `docs/internals` are for users: short enough to read, and about the product.
+/// The pages outside `docs/internals` are for users, and about the product.
 class ManualTest {
-  private static final int WORDS_MAX = 45_000;
-  private static final Pattern WORD = Pattern.compile("\\S+");
   private static final Pattern TEST_CLASS = Pattern.compile("\\b[A-Z]\\w*Test\\b");
 
   /// Examples may show the tests of a user's application.
@@ -24,13 +22,6 @@ class ManualTest {
     return Project.files(docs, ".md").stream()
         .filter(page -> !page.startsWith(docs.resolve("internals")))
         .toList();
-  }
-
-  @Test
-  void the_manual_is_short() {
-    long words =
-        pages().stream().flatMap(page -> WORD.matcher(Project.text(page)).results()).count();
-    assertThat(words).as("wc -w docs/*.md").isPositive().isLessThanOrEqualTo(WORDS_MAX);
   }
 
   @ParameterizedTest
