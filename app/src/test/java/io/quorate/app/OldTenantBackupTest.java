@@ -107,6 +107,8 @@ class OldTenantBackupTest {
   void an_archiver_that_never_stores_a_point_is_a_finding() {
     assertThat(server.ask(1, "archive run --to @key/below --no-encryption")).contains("is a file");
     assertThat(server.ask(1, "status")).contains("NOT ARCHIVED", "is a file", "archive forget");
+    server.ask(1, "archive run --to @key/below --key-file @none");
+    assertThat(server.ask(1, "status")).contains("none does not exist");
     server.ask(0, "archive forget @key/below");
     assertThat(server.ask(0, "status")).doesNotContain("archive");
   }

@@ -1,5 +1,6 @@
 package io.quorate.app.archive;
 
+import io.quorate.archive.store.Locations;
 import io.quorate.archive.store.ObjectStore;
 import io.quorate.archive.write.Archiver;
 import io.quorate.archive.write.Host;
@@ -96,12 +97,13 @@ final class RunCommand extends ClusterCommand {
                 .map(text ->
                     duration("--retention", text, RETENTION_MIN, RETENTION_MAX, "1m to 36500d")));
     List<Endpoint> endpoints = parsedEndpoints();
-    var _ = archive.cipher();
+
     List<EtcdClient> members = endpoints.stream().map(each -> connect(List.of(each))).toList();
-    try (ObjectStore store = archive.store(location)) {
-      Host host =
-          new Host(
-              Environment.system(), InstantSource.system(), Thread::startVirtualThread, this::log);
+
+    Host host =
+        new Host(
+            Environment.system(), InstantSource.system(), Thread::startVirtualThread, this::log);
+    try (ObjectStore store = open(host, members, options)) {
       Archiver archiver = new Archiver(host, members, store, archive::cipher, options);
       // An object is stored completely or not at all, so a signal may end the process at once.
       Thread stop = new Thread(() -> Runtime.getRuntime().halt(DONE));
@@ -118,6 +120,18 @@ final class RunCommand extends ClusterCommand {
       return DONE;
     } finally {
       members.forEach(EtcdClient::close);
+    }
+  }
+
+  private ObjectStore open(Host host, List<EtcdClient> members, Archiver.Options options)
+      throws IOException {
+    try {
+      var _ = archive.cipher();
+      return archive.store(location);
+    } catch (IOException e) {
+      Archiver.reportFailedStart(
+          host, members, Locations.normalize(location), options, String.valueOf(e.getMessage()));
+      throw e;
     }
   }
 

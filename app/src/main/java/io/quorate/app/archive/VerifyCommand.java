@@ -94,7 +94,7 @@ final class VerifyCommand extends ArchiveReading {
     report.lost.forEach(
         each -> out.printf("lost: %s from %s to %s%n", subject(each.keyspace), each.from, each.to));
     if (!report.problems.isEmpty() && report.lost.isEmpty()) {
-      out.printf("No time up to %s is lost, because other objects stand in.%n", report.lastPoint);
+      out.printf("The times up to %s can still be restored.%n", report.lastPoint);
     }
     report.doubtful.forEach(each -> out.println(doubt(each.keyspace, each.from, each.to)));
     out.printf(

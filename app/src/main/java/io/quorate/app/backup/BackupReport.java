@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param versions of keys, deletions included
 /// @param mayBeBehind whether a member without a leader has written it
 /// @param keyspaces besides that of etcd's clients, which the other figures describe
-/// @param matchesSource whether each keyspace has the digest of its source, and was compared with
-///   it
+/// @param matchesDigest whether each keyspace has a digest, and was compared with it
 /// @param warnings about the keyspaces that may lack keys
 public record BackupReport(
     String file,
@@ -33,7 +32,7 @@ public record BackupReport(
     int users,
     boolean mayBeBehind,
     List<Further> keyspaces,
-    boolean matchesSource,
+    boolean matchesDigest,
     List<String> warnings) {
   public record Further(String name, long revision, long keys, long versions, int leases) {}
 
@@ -110,8 +109,8 @@ public record BackupReport(
             : "The file holds %s%s."
                 .formatted(origin.text(), keyspaces.isEmpty() ? "" : ", and the further ones"));
     out.println(
-        matchesSource
-            ? "Its keys match the count and digest of their source."
+        matchesDigest
+            ? "Its keys match the count and digest that it records."
             : "Its keys were not compared with their source, because the file lacks a digest.");
     printWarnings(out);
   }

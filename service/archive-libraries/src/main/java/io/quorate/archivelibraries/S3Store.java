@@ -1,6 +1,7 @@
 package io.quorate.archivelibraries;
 
 import io.quorate.archive.store.ObjectStore;
+import io.quorate.archive.store.StoreFullException;
 import io.quorate.archive.store.StoreRefusedException;
 import io.quorate.bytes.Bytes;
 import java.io.IOException;
@@ -258,6 +259,9 @@ final class S3Store implements ObjectStore {
     String message =
         "cannot %s %s/%s: %s%s"
             .formatted(verb, location(), name, failure.reason(), advice(failure));
+    if (failure.isFull()) {
+      return new StoreFullException(message);
+    }
     return failure.isPermanent()
         ? new StoreRefusedException(message)
         : new IOException(message, cause);
@@ -265,7 +269,7 @@ final class S3Store implements ObjectStore {
 
   private String advice(SdkFailure failure) {
     if (failure.isFull()) {
-      return "; the store is full, so give it more space or shorten the retention";
+      return "";
     }
     if (failure.mayBeFull()) {
       return "; check the quota of the bucket, the permissions, and whether the endpoint needs https://";

@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.quorate.archive.store.Locations;
+import io.quorate.archive.store.StoreFullException;
 import io.quorate.archive.store.StoreRefusedException;
 import io.quorate.net.tls.KeyPairFiles;
 import io.quorate.net.tls.Pem;
@@ -179,7 +180,9 @@ class S3AccessTest {
   })
   void a_full_store_is_no_refusal(int status, String code) {
     ofStore = new Answer(status, error(code));
-    assertTemporary("the store is full");
+    assertThatThrownBy(this::request)
+        .isInstanceOf(StoreFullException.class)
+        .hasMessageContaining("the store is full");
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.TreeMap;
 
 /// Restores states of keyspaces, and compares the results with what the cluster has said. Each
@@ -44,10 +45,22 @@ record RestoreTrial(Coverage coverage, Replay replay, Path scratch) {
 
   /// Replays a chain up to its next base, and compares all keys and values with that one.
   void replayTo(Selection.State state, Base next) throws IOException {
-    long[] sum = {replay(new Selection.State(state.entry(), state.stamp(), next.revision())).sum()};
-    replay.readBase(next, version -> sum[0] -= LiveKeys.hash(version));
-    if (sum[0] != 0) {
-      throw replay.mismatch(state, coverage.timeline().nameOf(next.name()));
+    LiveKeys.Figures replayed =
+        replay(new Selection.State(state.entry(), state.stamp(), next.revision()));
+    LongSummaryStatistics hashes = new LongSummaryStatistics();
+    replay.readBase(next, version -> hashes.accept(LiveKeys.hash(version)));
+    String name = coverage.timeline().nameOf(next.name());
+    if (next.isDoubtful() && hashes.getCount() < replayed.size().keys()) {
+      throw coverage
+          .timeline()
+          .archive()
+          .failure(
+              name,
+              "has %d keys, but the chain before it leads to %d"
+                  .formatted(hashes.getCount(), replayed.size().keys()));
+    }
+    if (hashes.getSum() != replayed.sum()) {
+      throw replay.mismatch(state, name);
     }
   }
 

@@ -62,9 +62,6 @@ public final class Verification {
     final Stamp first;
     Selection.State last;
 
-    /// Whether all of it can be read, but gives a wrong result.
-    boolean isWrong;
-
     Run(Selection.State state) {
       first = state.stamp();
       last = state;
@@ -117,13 +114,14 @@ public final class Verification {
       checkPoints(first, last);
       Replay replay = new Replay(timeline.readingFrom(cache), scratch, progress);
       int bases = checkBases(replay);
+      Set<String> unreadable = Set.copyOf(damaged);
       RestoreTrial trial = new RestoreTrial(coverage, replay, scratch);
       for (Run run : kept) {
         boolean isNewest = !runsByGroup.containsKey(run.last.entry().group());
         attempt(run, isNewest ? () -> restore(trial, run.last) : () -> trial.replay(run.last));
       }
       runsByGroup.values().forEach(runs -> attempt(trial, runs));
-      addLosses(new Salvage(timeline, replay));
+      addLosses(new Salvage(timeline, replay), unreadable);
       return result(last - first + 1, bases);
     } catch (UncheckedIOException e) {
       throw e.getCause();
@@ -303,12 +301,8 @@ public final class Verification {
     attempt(runs.getLast(), () -> restore(trial, newest));
   }
 
-  /// A mismatch is blamed on the base, which has been read before.
   private void attempt(Run run, Check replay) {
-    String base = timeline.nameOf(run.last.base().name());
-    boolean wasIntact = !damaged.contains(base);
     chains += note(run.last.stamp().point(), replay) ? 1 : 0;
-    run.isWrong = wasIntact && damaged.contains(base);
   }
 
   private void restore(RestoreTrial trial, Selection.State state) throws IOException {
@@ -321,14 +315,17 @@ public final class Verification {
   }
 
   /// Tries the runs that may need a damaged object, as a restore would.
-  private void addLosses(Salvage salvage) throws IOException {
+  ///
+  /// @param unreadable any other damaged base can be read, and gives a wrong result
+  private void addLosses(Salvage salvage, Set<String> unreadable) throws IOException {
     NavigableSet<Long> points = new TreeSet<>();
     damaged.forEach(object -> timeline.pointOf(object).ifPresent(points::add));
     for (Run run : allRuns()) {
       Selection.State state = run.last;
-      if (run.isWrong) {
+      String base = timeline.nameOf(state.base().name());
+      if (damaged.contains(base) && !unreadable.contains(base)) {
         losses.add(state.entry().name(), run.first, state.stamp());
-      } else if (damaged.contains(timeline.nameOf(state.base().name()))
+      } else if (damaged.contains(base)
           || (!points.isEmpty() && state.chain().points().anyMatch(points::contains))) {
         try {
           var _ = salvage.exact(state);

@@ -16,11 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Objects as files. A hard link gives a complete file its name, and fails if the name is taken.
 public final class DirectoryStore implements ObjectStore {
   private static final String UNFINISHED = ".unfinished-";
+  private static final Pattern FULL = Pattern.compile("(?i)no space left|quota exceeded");
 
   /// The writer of an older unfinished file has died.
   private static final Duration WRITE_MAX = Duration.ofDays(1);
@@ -54,6 +56,12 @@ public final class DirectoryStore implements ObjectStore {
           DurableFiles.permissions(file, "rw-------"));
     } catch (AccessDeniedException e) {
       throw new StoreRefusedException("cannot write %s: permission denied".formatted(e.getFile()));
+    } catch (IOException e) {
+      // Java has only the text of the system's error.
+      if (FULL.matcher(String.valueOf(e.getMessage())).find()) {
+        throw new StoreFullException("cannot write to %s".formatted(root));
+      }
+      throw e;
     }
   }
 

@@ -95,6 +95,17 @@ public final class Archiver {
     }
   }
 
+  /// Tells the cluster of an archiver that cannot even open its key file or its store.
+  public static void reportFailedStart(
+      Host host, List<EtcdClient> members, String location, Options options, String reason) {
+    Reporter reporter = new Reporter(host, new Members(members), location);
+    var _ =
+        tell(() -> {
+          reporter.reportStart(options.interval());
+          reporter.reportFailure(reason);
+        });
+  }
+
   private Duration pause() {
     Duration retry = options.interval().dividedBy(writer == null ? 2 : 1);
     return isCurrent ? options.interval() : Collections.min(List.of(retry, RETRY_PAUSE_MAX));

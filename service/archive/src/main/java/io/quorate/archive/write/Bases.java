@@ -47,7 +47,8 @@ final class Bases {
   private static final long LINK_COST = 1 << 10;
 
   /// @param chain that of the keyspace before the base is read
-  private record Task(Entry keyspace, Chain chain, Base.Name name, Timeline timeline) {}
+  private record Task(
+      Entry keyspace, Chain chain, Base.Name name, Timeline timeline, boolean isRenewal) {}
 
   private record Stored(Chain begunAt, Base base) {}
 
@@ -104,6 +105,10 @@ final class Bases {
   private final Set<Long> underWay = ConcurrentHashMap.newKeySet();
 
   private final Map<Long, Stored> stored = new ConcurrentHashMap<>();
+
+  /// By group: the bases that were read, and then not stored.
+  private final Map<Long, Failures> failures = new ConcurrentHashMap<>();
+
   private volatile boolean isClosed;
 
   Bases(Host host, Members members, Problems problems) {
@@ -134,13 +139,15 @@ final class Bases {
     List<Task> due = new ArrayList<>();
     for (Entry keyspace : keyspaces) {
       Chain chain = keyspace.chain().orElse(null);
-      if (chain == null || underWay.contains(keyspace.group())) {
+      if (chain == null
+          || underWay.contains(keyspace.group())
+          || !failuresOf(keyspace.group()).allowAttemptAt(point)) {
         continue;
       }
       if (chain.base().isEmpty() || isUrgent.test(keyspace)) {
-        missing.add(task(timeline, point, keyspace, chain));
+        missing.add(task(timeline, point, keyspace, chain, false));
       } else if (isDue.test(chain, chain.base().get())) {
-        due.add(task(timeline, point, keyspace, chain));
+        due.add(task(timeline, point, keyspace, chain, true));
       }
     }
     due.sort(Comparator.comparingLong(task -> task.chain.base().orElseThrow().name().point()));
@@ -148,9 +155,10 @@ final class Bases {
     return missing.isEmpty() ? CompletableFuture.completedFuture(null) : first.add(missing);
   }
 
-  private Task task(Timeline timeline, long point, Entry keyspace, Chain chain) {
+  private Task task(Timeline timeline, long point, Entry keyspace, Chain chain, boolean isRenewal) {
     long nonce = host.environment().random().nextLong();
-    return new Task(keyspace, chain, new Base.Name(keyspace.group(), point, nonce), timeline);
+    return new Task(
+        keyspace, chain, new Base.Name(keyspace.group(), point, nonce), timeline, isRenewal);
   }
 
   private void store(Task task) {
@@ -158,11 +166,28 @@ final class Bases {
     try {
       if (!isClosed) {
         stored.put(group, new Stored(task.chain, write(task)));
+        failures.remove(group);
       }
     } catch (IOException | RuntimeException e) {
       problems.note(task.keyspace, "its base has failed: " + e.getMessage());
+      if (e instanceof IOException) {
+        failures.put(
+            group,
+            failuresOf(group)
+                .next(
+                    "keyspace %s gets no new base: %s"
+                        .formatted(task.keyspace.name(), e.getMessage())));
+      }
       underWay.remove(group);
     }
+  }
+
+  private Failures failuresOf(long group) {
+    return failures.getOrDefault(group, Failures.NONE);
+  }
+
+  Optional<String> problem() {
+    return failures.values().stream().flatMap(each -> each.problem().stream()).findFirst();
   }
 
   private Base write(Task task) throws IOException {
@@ -186,10 +211,22 @@ final class Bases {
                 var _ = object.append(block);
               });
       Optional<KeyDigest> digest = confirm(written.build(), last);
-      object.store();
+
       int keyId = task.timeline.archive().cipher().keyId();
-      return new Base(
-          task.name, last.getRevision(), object.length(), last.getScannedBytes(), keyId, digest);
+      Base base =
+          new Base(
+              task.name,
+              last.getRevision(),
+              object.length(),
+              last.getScannedBytes(),
+              keyId,
+              digest);
+      if (task.isRenewal && base.isDoubtful() && !task.chain.base().orElseThrow().isDoubtful()) {
+        throw new IOException(
+            "a member before release 0.7 may leave out keys at this revision; upgrade all members");
+      }
+      object.store();
+      return base;
     }
   }
 
@@ -230,6 +267,7 @@ final class Bases {
     point
         .entries()
         .forEach(each -> each.chain().ifPresent(chain -> chains.put(each.group(), chain)));
+    failures.keySet().retainAll(chains.keySet());
     for (Map.Entry<Long, Stored> each : Map.copyOf(stored).entrySet()) {
       Chain chain = chains.get(each.getKey());
       if (chain == null

@@ -7,6 +7,7 @@ import io.quorate.archive.format.Point;
 import io.quorate.archive.format.Timeline;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -33,6 +34,10 @@ final class ChainCheck {
   /// Whether the block may have disappeared, and so should be written again.
   boolean mayLack(Extent block) {
     return block.point() <= damagedUntil;
+  }
+
+  Optional<String> problem() {
+    return task.problem();
   }
 
   void follow(Timeline timeline, Point stored) {

@@ -105,7 +105,7 @@ record ChangeCopy(
   }
 
   private Chain restart(Entry keyspace, long revision, String reason) {
-    problems.note(keyspace, reason.replace("quorate: ", "") + "; it gets a new base");
+    problems.noteGap(keyspace, reason.replace("quorate: ", "") + "; it gets a new base");
     return Chain.after(revision);
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.archive.write;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /// Runs work in the background, one run at a time, and not more often than its caller wants.
@@ -13,12 +14,17 @@ final class PeriodicTask {
   private final Host host;
   private final String failure;
   private volatile boolean isRunning;
+  private volatile Failures failures = Failures.NONE;
   private OptionalLong begunNanos = OptionalLong.empty();
 
   /// @param failure begins the line in the log if a run fails
   PeriodicTask(Host host, String failure) {
     this.host = host;
     this.failure = failure;
+  }
+
+  Optional<String> problem() {
+    return failures.problem();
   }
 
   void runIfDue(Duration interval, Work work) {
@@ -33,8 +39,10 @@ final class PeriodicTask {
         .execute(() -> {
           try {
             work.run();
+            failures = Failures.NONE;
           } catch (IOException e) {
-            host.log().accept(failure + ": " + e.getMessage());
+            failures = failures.next(failure + ": " + e.getMessage());
+            host.log().accept(failures.last());
           } finally {
             isRunning = false;
           }

@@ -171,7 +171,7 @@ final class PointWriter {
               .toList();
       return store(object, after, copied, positions);
     } catch (IOException e) {
-      last.ifPresent(newest -> retention.noteRefusal(timeline, newest));
+      last.ifPresent(newest -> retention.noteRefusal(timeline, newest, e));
       throw e;
     }
   }
@@ -242,7 +242,7 @@ final class PointWriter {
     return chains.isBroken(base) || (base.digest().isEmpty() && keyspace.size().isPresent());
   }
 
-  /// Why the last point may not restore what it lists; empty if no reason is known.
+  /// What is wrong although points are stored; empty if nothing is known.
   String problem() {
     Point point = last.orElseThrow();
     long broken =
@@ -254,7 +254,7 @@ final class PointWriter {
     }
     return point.doubtfulUntil().equals(point.stamp())
         ? "bases from a release before 0.7 may lack keys, and are replaced when the members are upgraded"
-        : "";
+        : bases.problem().or(chains::problem).or(retention::problem).orElse("");
   }
 
   private boolean needsBase(Chain chain, Base base) {

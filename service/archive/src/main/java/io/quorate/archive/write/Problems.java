@@ -26,6 +26,12 @@ final class Problems {
     }
   }
 
+  /// A gap is logged even if the keyspace is in trouble already.
+  void noteGap(Entry keyspace, String reason) {
+    troubled.remove(keyspace.name());
+    note(keyspace, reason);
+  }
+
   /// Called for each stored point.
   void resolve(Point point) {
     Set<String> missing = new HashSet<>();

@@ -64,7 +64,7 @@ final class Reporter {
                 .build());
   }
 
-  /// @param problem empty if the point can be restored
+  /// @param problem empty if there is none
   /// @param isAhead whether the time of the point is in the future, which is reported as a problem
   void report(Point point, List<EndedSpan> ended, String problem, boolean isAhead) {
     Duration ageMax = Point.ageMax(point.source().interval());

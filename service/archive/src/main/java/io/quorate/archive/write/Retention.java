@@ -8,6 +8,7 @@ import io.quorate.archive.format.Span;
 import io.quorate.archive.format.Stamp;
 import io.quorate.archive.format.Timeline;
 import io.quorate.archive.store.ObjectStore;
+import io.quorate.archive.store.StoreFullException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -80,21 +82,28 @@ final class Retention {
     return period.present();
   }
 
+  Optional<String> problem() {
+    return task.problem();
+  }
+
   /// A point was stored.
   void follow(Timeline timeline, Point stored) {
     refusals = 0;
+    period.advance(stored, false);
     passIfDue(timeline, stored, stored.time(), false);
   }
 
-  /// The point after `newest` could not be stored.
-  void noteRefusal(Timeline timeline, Point newest) {
+  /// The point after `newest` could not be stored. Expired objects are deleted whatever the cause
+  /// is, but the notice of a shorter period ends early only if the store says that it is full.
+  void noteRefusal(Timeline timeline, Point newest, IOException cause) {
     if (++refusals >= REFUSALS_OF_FULL_STORE) {
+      period.advance(newest, cause instanceof StoreFullException);
       passIfDue(timeline, newest, host.now(), true);
     }
   }
 
   private void passIfDue(Timeline timeline, Point newest, Instant now, boolean isFull) {
-    period.advance(newest, isFull);
+
     Instant steady = begun.plusNanos(host.environment().nanoTime() - begunNanos);
     Instant begin = Collections.min(List.of(now, steady)).minus(period());
     Duration intervalMax = isFull ? PASS_INTERVAL_WHEN_FULL : PASS_INTERVAL_MAX;

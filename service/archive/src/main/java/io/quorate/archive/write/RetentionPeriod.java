@@ -29,7 +29,7 @@ final class RetentionPeriod {
       Host host, Optional<Duration> option, Optional<Point> newest, boolean mayShorten) {
     this.host = host;
     this.begunNanos = host.environment().nanoTime();
-    Optional<Duration> stored = newest.flatMap(RetentionPeriod::of);
+    Optional<Duration> stored = newest.map(RetentionPeriod::of);
     this.wanted = option.or(() -> stored).orElse(DEFAULT);
     this.present = Collections.max(List.of(wanted, stored.orElse(wanted)));
     if (present.equals(wanted)) {
@@ -38,7 +38,7 @@ final class RetentionPeriod {
     if (mayShorten) {
       host.log()
           .accept(
-              "the retention falls from %s to %s in %d minutes, or when the store refuses writes. %s; to prevent that, restart without --retention"
+              "the retention falls from %s to %s in %d minutes, or when the store is full. %s; to prevent that, restart without --retention"
                   .formatted(
                       text(present),
                       text(wanted),
@@ -53,13 +53,11 @@ final class RetentionPeriod {
     }
   }
 
-  /// Release 0.6 stores no period, but its history shows one that is longer than the default.
-  private static Optional<Duration> of(Point point) {
+  /// Release 0.6 stores no period. It is taken to be the default, unless the history is longer.
+  private static Duration of(Point point) {
     Duration history =
         Duration.between(point.oldest().time(), point.time()).truncatedTo(ChronoUnit.DAYS);
-    return point
-        .retention()
-        .or(() -> Optional.of(history).filter(days -> days.compareTo(DEFAULT) > 0));
+    return point.retention().orElse(Collections.max(List.of(DEFAULT, history)));
   }
 
   Duration present() {

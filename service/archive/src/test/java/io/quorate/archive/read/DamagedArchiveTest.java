@@ -217,4 +217,14 @@ class DamagedArchiveTest {
     archive.deleteBase("blue", 3);
     assertThatThrownBy(() -> restore(at(3))).hasMessageContaining("--allow-partial");
   }
+
+  @Test
+  void an_incomplete_base_of_an_earlier_release_is_blamed_and_not_the_one_before_it()
+      throws IOException {
+    archive.digests = _ -> Optional.empty();
+    archive.sizes = _ -> Optional.empty();
+    archive.chain(3).firstKeyOfBase = 3;
+    archive.chain(2);
+    assertThat(texts(verify().losses())).containsExactly("blue 4-5", "default 4-5");
+  }
 }

@@ -61,6 +61,7 @@ final class TestArchive {
   }
 
   Keys keys = new Keys(1, 1);
+  long firstKeyOfBase = 1;
 
   /// What the cluster says about a keyspace with so many keys.
   LongFunction<Optional<RangeSize>> sizes = count -> Optional.of(new RangeSize(count, 0));
@@ -120,8 +121,8 @@ final class TestArchive {
       Base.Name name = new Base.Name(entry.group(), number + 1, 0);
       try (NewObject object = timeline().newBase(name)) {
         KeyDigest.Builder digest = new KeyDigest.Builder();
-        Versions.read(versions(1, number), digest::add);
-        object.append(versions(1, number));
+        Versions.read(versions(firstKeyOfBase, number), digest::add);
+        object.append(versions(firstKeyOfBase, number));
         object.store();
         Base base =
             new Base(

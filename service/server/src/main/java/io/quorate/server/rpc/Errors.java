@@ -34,7 +34,7 @@ public final class Errors {
   public static final Status READ_ENDED =
       Status.UNAVAILABLE.withDescription(
           "quorate: this member had no memory or disk space for a read that takes so long while"
-              + " keys change; try again");
+              + " keys change; try again, unless it is the response to a write, which was executed");
 
   public static final Status WRITTEN_BUT_ANSWER_TOO_LARGE =
       Status.RESOURCE_EXHAUSTED.withDescription(

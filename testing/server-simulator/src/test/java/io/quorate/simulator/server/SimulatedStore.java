@@ -1,6 +1,7 @@
 package io.quorate.simulator.server;
 
 import io.quorate.archive.store.ObjectStore;
+import io.quorate.archive.store.StoreFullException;
 import io.quorate.bytes.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -55,7 +56,7 @@ final class SimulatedStore implements ObjectStore {
   @Override
   public boolean create(String name, FileChannel content) throws IOException {
     if (bytesMax < Long.MAX_VALUE && bytes() + content.size() > bytesMax) {
-      throw new IOException("the store is full");
+      throw new StoreFullException("cannot write");
     }
     ByteBuffer bytes = ByteBuffer.allocate((int) content.size());
     while (bytes.hasRemaining() && content.read(bytes, bytes.position()) >= 0) {}
