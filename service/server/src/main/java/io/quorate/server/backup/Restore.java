@@ -1,7 +1,5 @@
 package io.quorate.server.backup;
 
-import io.quorate.kv.Compare;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toMap;
@@ -71,6 +69,9 @@ public final class Restore {
 
   /// How often the source may have elected a leader since its backup.
   private static final long ELECTIONS_AFTER_BACKUP_MAX = 1000;
+
+  /// The term of the source also grows with its revision, and may have been just below a step.
+  private static final long WRITES_AFTER_BACKUP = 1_000_000;
 
   /// File systems have this directory.
   private static final String LOST_AND_FOUND = "lost+found";
@@ -454,7 +455,7 @@ public final class Restore {
   /// The same flags give the cluster the id of its source, so its clients must not see a lower
   /// term. Until all members have started, the term is the epoch.
   private long firstEpoch(Backup backup) throws IOException {
-    long term = ClientTerm.of(backup.term(), reachedRevision(backup));
+    long term = ClientTerm.of(backup.term(), reachedRevision(backup) + WRITES_AFTER_BACKUP);
     return Math.clamp(term, 0, Long.MAX_VALUE / 2) + ELECTIONS_AFTER_BACKUP_MAX;
   }
 
