@@ -78,7 +78,7 @@ class BackupCommandsTest {
     assertThat(Files.getPosixFilePermissions(file))
         .containsExactlyInAnyOrder(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
     assertThat(run("snapshot", "status", file, "--json")).isZero();
-    assertThat(json().get("revision").asLong()).isEqualTo(2);
+    assertThat(json().get("revision").asLong()).isEqualTo(LoneServer.revisionAfter(1));
     assertThat(json().get("versions").asLong()).isOne();
 
     assertThat(run("export", file, "--to-zookeeper", folder.resolve("none"))).isOne();
@@ -102,7 +102,8 @@ class BackupCommandsTest {
     assertThat(folder).isDirectoryNotContaining("glob:**/{new,quorate-dry-run-*}");
 
     assertThat(run("restore", file, "--data-dir", restored, "--json")).as(err.toString()).isZero();
-    assertThat(json().get("revision").asLong()).isEqualTo(1_000_000_002L);
+    assertThat(json().get("revision").asLong())
+        .isEqualTo(LoneServer.revisionAfter(1) + 1_000_000_000);
     try (EtcdServer _ = LoneServer.start(restored, port);
         EtcdClient client = EtcdClient.of(endpoint, Duration.ofSeconds(20))) {
       assertThat(client.get(KEY, ReadLevel.LINEARIZABLE).keyValues().getFirst().value())
@@ -142,7 +143,7 @@ class BackupCommandsTest {
     }
   }
 
-  /// Each transaction writes once to both keyspaces, so their revisions must be equal.
+  /// Each transaction writes once to both keyspaces, so their revisions must advance together.
   @Test
   void a_backup_has_no_half_of_a_transaction() throws Exception {
     Path file = folder.resolve("cluster.db");
@@ -172,8 +173,8 @@ class BackupCommandsTest {
             client.backupCluster(saved);
           }
           try (EtcdBackup backup = EtcdBackup.open(file)) {
-            assertThat(backup.furtherKeyspaces().firstEntry().getValue().revision())
-                .isEqualTo(backup.revision());
+            long writes = backup.furtherKeyspaces().firstEntry().getValue().revision() - 1;
+            assertThat(backup.revision()).isEqualTo(LoneServer.revisionAfter(writes));
             revisions.add(backup.revision());
           }
         }

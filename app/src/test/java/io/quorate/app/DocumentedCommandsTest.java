@@ -8,6 +8,7 @@ import io.quorate.server.flags.FlagParser;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testsupport.Checkout;
 import io.quorate.testsupport.SlowTest;
+import io.quorate.testsupport.Young;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.ParameterException;
 
 /// The commands in the documents exist, and those of the first pages work as printed.
+@Young("the manual shows a new cluster")
 class DocumentedCommandsTest {
   private static final Path ROOT = Checkout.ROOT;
 

@@ -9,6 +9,7 @@ import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testsupport.Programs;
 import io.quorate.testsupport.SystemTest;
+import io.quorate.testsupport.Young;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// `-Dquorate.etcdctl=FILE` names. With Debian's 3.4, what has changed since is left out.
 @SystemTest
 @ResourceLock("System.in")
+@Young("its script names revisions")
 class EtcdctlDifferentialTest {
   private static final Path REAL =
       Path.of(System.getProperty("quorate.etcdctl", "/usr/bin/etcdctl"));

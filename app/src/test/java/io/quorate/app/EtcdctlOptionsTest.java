@@ -7,6 +7,7 @@ import io.quorate.cli.Program;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testsupport.SystemTest;
+import io.quorate.testsupport.Young;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import picocli.CommandLine.ParameterException;
 
 /// Scripts for etcdctl and etcdutl, through the links with these names.
 @ResourceLock("System.in")
+@Young("its commands name revisions")
 class EtcdctlOptionsTest {
   private static final Pattern OPTION = Pattern.compile("(?m)^ +(?:(-\\w), )?(--[\\w-]+)(\\[?=)");
 

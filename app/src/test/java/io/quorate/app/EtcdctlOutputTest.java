@@ -7,6 +7,7 @@ import io.quorate.cli.StandardOutput;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testsupport.SystemTest;
+import io.quorate.testsupport.Young;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /// same revisions.
 @SystemTest
 @ResourceLock("System.in")
+@Young("its commands name revisions")
 class EtcdctlOutputTest {
   private static final List<Integer> PORTS = LocalCluster.freePorts(2);
 

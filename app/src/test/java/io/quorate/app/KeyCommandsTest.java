@@ -119,7 +119,8 @@ class KeyCommandsTest {
 
     assertThat(run("get", "k", "--rev", revision, "--consistency", "s")).isZero();
     assertThat(text()).isEqualTo("k\nold\n");
-    assertThat(run("get", "k", "--rev", "1000000")).isOne();
+    assertThat(run("get", "k", "--rev", Long.toString(LoneServer.revisionAfter(1_000_000))))
+        .isOne();
     assertThat(err.toString()).contains("required revision is a future revision");
   }
 

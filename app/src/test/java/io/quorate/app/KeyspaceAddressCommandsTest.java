@@ -16,21 +16,21 @@ class KeyspaceAddressCommandsTest {
   @Test
   void without_the_option_the_address_selects_the_keyspace() throws Exception {
     List<Integer> ports = LocalCluster.freePorts(2);
-    String events = "127.0.0.1:" + ports.getLast();
+    String orders = "127.0.0.1:" + ports.getLast();
     try (EtcdServer _ =
             LoneServer.start(
                 folder.resolve("data"),
                 ports.getFirst(),
-                "--listen-keyspace-urls=events=http://" + events);
+                "--listen-keyspace-urls=orders=http://" + orders);
         CommandShell shell = new CommandShell(folder, "127.0.0.1:" + ports.getFirst())) {
       String output =
           shell.run(
               """
-              quorate keyspace create events >/dev/null
+              quorate keyspace create orders >/dev/null
               quorate put k started --endpoints %s >/dev/null
-              quorate get k --keyspace events
+              quorate get k --keyspace orders
               """
-                  .formatted(events));
+                  .formatted(orders));
       assertThat(output).contains("started").doesNotContain("FAILED");
     }
   }

@@ -49,7 +49,7 @@ class KeyspaceSettingsCommandsTest {
       }
       await(0, "keyspace update a --retention 1s");
       assertThat(await(1, "get k --rev 2 --keyspace a")).contains("compacted");
-      expect(0, "get k --rev 2");
+      expect(0, "get k --rev " + LoneServer.revisionAfter(1));
     }
   }
 

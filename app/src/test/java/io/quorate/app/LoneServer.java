@@ -1,11 +1,23 @@
 package io.quorate.app;
 
+import io.quorate.backup.Backup;
+import io.quorate.backup.ChangeVisitor;
+import io.quorate.backup.EtcdUsers;
+import io.quorate.backup.FurtherKeyspace;
+import io.quorate.bytes.system.Age;
+import io.quorate.kv.Lease;
 import io.quorate.server.EtcdServer;
+import io.quorate.server.backup.Restore;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.testkit.LocalCluster;
+import io.quorate.testsupport.AgeSeed;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -27,6 +39,11 @@ final class LoneServer {
     return server;
   }
 
+  /// The revision of the calling test's default keyspace after so many writes.
+  static long revisionAfter(long writes) {
+    return Age.of(AgeSeed.ofCaller()).revision() + writes;
+  }
+
   /// A copy of a directory is started with the flags of the original.
   static void copied(Path original, Path copy) {
     PEER_PORTS.put(copy, PEER_PORTS.get(original));
@@ -34,6 +51,7 @@ final class LoneServer {
 
   /// As [#start], for a server that gets no leader.
   static EtcdServer startWithoutWaiting(Path folder, int port, String... moreFlags) {
+    boolean isFirstStart = !PEER_PORTS.containsKey(folder);
     int peers = PEER_PORTS.computeIfAbsent(folder, _ -> LocalCluster.freePorts(1).getFirst());
     List<String> usual =
         List.of(
@@ -45,6 +63,66 @@ final class LoneServer {
             "--initial-advertise-peer-urls=http://127.0.0.1:" + peers,
             "--initial-cluster=a=http://127.0.0.1:" + peers);
     List<String> flags = Stream.concat(usual.stream(), Stream.of(moreFlags)).toList();
-    return EtcdServer.start(ServerOptions.parse(flags));
+    ServerOptions options = ServerOptions.parse(flags);
+    if (isFirstStart) {
+      restoreOldCluster(options);
+    }
+    return EtcdServer.start(options);
+  }
+
+  /// Gives a server without data the revision of the calling test's [Age].
+  private static void restoreOldCluster(ServerOptions options) {
+    long seed = AgeSeed.ofCaller();
+    Age age = Age.of(seed);
+    String[] content = options.dataFolder().toFile().list();
+    if (age.isYoung() || (content != null && content.length > 0)) {
+      return;
+    }
+    System.out.printf(
+        "%s begins with -Dquorate.seed=%d at revision %d%n",
+        options.dataFolder(), seed, age.revision());
+    try {
+      var _ = new Restore(new EmptyBackup(age.term()), options, age.revision() - 1, _ -> {}).run();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private record EmptyBackup(long term) implements Backup {
+    @Override
+    public Path path() {
+      return Path.of("empty.db");
+    }
+
+    @Override
+    public long revision() {
+      return 1;
+    }
+
+    @Override
+    public long compactRevision() {
+      return -1;
+    }
+
+    @Override
+    public void changes(ChangeVisitor visitor) {}
+
+    @Override
+    public List<Lease> leases() {
+      return List.of();
+    }
+
+    @Override
+    public EtcdUsers users() {
+      return EtcdUsers.NONE;
+    }
+
+    @Override
+    public SequencedMap<FurtherKeyspace, Backup> furtherKeyspaces() {
+      return new LinkedHashMap<>();
+    }
+
+    @Override
+    public void close() {}
   }
 }

@@ -14,6 +14,7 @@ import io.quorate.client.ReadLevel;
 import io.quorate.kv.state.LeaseHold;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
+import io.quorate.testsupport.Young;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Copies between two servers in this process.
+@Young("a migration with the same revisions needs an unused target")
 class MigrateCommandTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Bytes MARKER = Bytes.utf8("quorate-migration");

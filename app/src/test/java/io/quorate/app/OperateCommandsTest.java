@@ -194,7 +194,11 @@ class OperateCommandsTest {
   void a_watch_runs_a_command_for_each_change() {
     succeeds("put watched 1");
     succeeds("del watched");
-    assertThat(fails("watch watched --rev 1 --prev-kv -- sh -c !\\ env\\ |\\ grep\\ -q\\ PUT"))
+    assertThat(
+            fails(
+                "watch watched --rev "
+                    + LoneServer.revisionAfter(0)
+                    + " --prev-kv -- sh -c !\\ env\\ |\\ grep\\ -q\\ PUT"))
         .endsWith("quorate: the command has failed with exit code 1\n");
     assertThat(out.toString(StandardCharsets.UTF_8)).startsWith("PUT\nwatched\n1\n");
   }
@@ -203,7 +207,9 @@ class OperateCommandsTest {
   void an_interactive_watch_begins_more_watches_until_its_input_ends() throws IOException {
     succeeds("put first 1");
     succeeds("put second 2");
-    String typed = "wach third\nwatch first --rev 1\nwatch second --rev 1 --hex\n";
+    String typed =
+        "wach third\nwatch first --rev %1$d\nwatch second --rev %1$d --hex\n"
+            .formatted(LoneServer.revisionAfter(0));
     InputStream input = System.in;
     try (InputStream lines = new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8));
         InputStream end = endAfterOutput("PUT\nfirst\n1\n", "PUT\n\\x73\\x65")) {

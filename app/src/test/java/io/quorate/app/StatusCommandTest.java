@@ -111,7 +111,7 @@ class StatusCommandTest {
       assertThat(status(endpoint, "--json", "--keyspace", "orders")).isZero();
       assertThat(revision()).isEqualTo(2);
       assertThat(status(endpoint, "--json")).isZero();
-      assertThat(revision()).isOne();
+      assertThat(revision()).isEqualTo(LoneServer.revisionAfter(0));
       assertThat(status(endpoint, "--keyspace", "stock")).isOne();
       assertThat(out.toString()).contains("NOT_FOUND: quorate: keyspace 'stock' does not exist");
     }
@@ -136,13 +136,13 @@ class StatusCommandTest {
     }
   }
 
-  private int revision() {
+  private long revision() {
     return JsonMapper.shared()
         .readTree(out.toString())
         .get(0)
         .get("member")
         .get("revision")
-        .asInt();
+        .asLong();
   }
 
   @SlowTest

@@ -226,7 +226,11 @@ class AlarmsTest {
             () -> kv().put(put("b")),
             () -> kv().deleteRange(delete("a")),
             () -> kv().txn(txn(RequestOp.newBuilder().setRequestDeleteRange(delete("a")))),
-            () -> kv().compact(CompactionRequest.newBuilder().setRevision(2).build()),
+            () ->
+                kv().compact(
+                        CompactionRequest.newBuilder()
+                            .setRevision(server.revisionAfter(1))
+                            .build()),
             () ->
                 LeaseGrpc.newBlockingStub(channel)
                     .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build()),

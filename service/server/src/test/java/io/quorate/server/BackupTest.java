@@ -116,24 +116,26 @@ class BackupTest {
 
   @Test
   void a_new_cluster_continues_with_the_keys_of_a_backup() throws IOException {
+    long saved;
     try (TestServer server = TestServer.alone(data, TestServer.TIGHT)) {
       for (int i = 0; i < KEYS; i++) {
         server.put("key" + i, VALUE_BYTES);
       }
       save(server);
+      saved = server.revisionAfter(KEYS);
       server.put("later", 1);
     }
     Path restored = folder.resolve("restored");
-    assertThat(restore(restored, 1000).revision()).isEqualTo(KEYS + 1 + 1000);
+    assertThat(restore(restored, 1000).revision()).isEqualTo(saved + 1000);
     for (int start = 1; start <= 2; start++) {
       try (TestServer server = TestServer.alone(restored, TestServer.TIGHT)) {
         var last =
             server.kv().range(RangeRequest.newBuilder().setKey(TestServer.bytes("key7")).build());
         assertThat(last.getKvs(0).getValue().size()).isEqualTo(VALUE_BYTES);
-        assertThat(last.getKvs(0).getModRevision()).isEqualTo(9);
+        assertThat(last.getKvs(0).getModRevision()).isEqualTo(server.revisionAfter(8));
         var written =
             server.kv().put(PutRequest.newBuilder().setKey(TestServer.bytes("new")).build());
-        assertThat(written.getHeader().getRevision()).isEqualTo(KEYS + 1 + 1000 + start);
+        assertThat(written.getHeader().getRevision()).isEqualTo(saved + 1000 + start);
       }
     }
   }
@@ -226,7 +228,10 @@ class BackupTest {
     var _ = restore(restored, 10);
     try (TestServer server = TestServer.alone(restored, TestServer.TIGHT)) {
       RangeRequest old =
-          RangeRequest.newBuilder().setKey(TestServer.bytes("a")).setRevision(5).build();
+          RangeRequest.newBuilder()
+              .setKey(TestServer.bytes("a"))
+              .setRevision(server.revisionAfter(4))
+              .build();
       assertThatThrownBy(() -> server.kv().range(old))
           .isInstanceOf(StatusRuntimeException.class)
           .hasMessageContaining("required revision has been compacted");
@@ -247,7 +252,7 @@ class BackupTest {
       assertThat(temporaryFiles(data)).isZero();
       save(server);
       try (EtcdBackup backup = EtcdBackup.open(file)) {
-        assertThat(backup.revision()).isEqualTo(KEYS + 1);
+        assertThat(backup.revision()).isEqualTo(server.revisionAfter(KEYS));
       }
     }
   }

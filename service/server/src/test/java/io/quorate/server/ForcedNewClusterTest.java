@@ -59,7 +59,7 @@ class ForcedNewClusterTest {
       assertThat(members(a)).isOne();
       var found = a.kv().range(RangeRequest.newBuilder().setKey(TestServer.bytes("k")).build());
       assertThat(found.getCount()).isOne();
-      assertThat(found.getHeader().getRevision()).isEqualTo(502);
+      assertThat(found.getHeader().getRevision()).isEqualTo(a.revisionAfter(1) + 500);
       var _ =
           ClusterGrpc.newBlockingStub(a.channel())
               .memberAdd(

@@ -34,8 +34,10 @@ import io.quorate.api.etcd.WatchGrpc;
 import io.quorate.api.etcd.WatchRequest;
 import io.quorate.api.lock.LockGrpc;
 import io.quorate.api.lock.LockRequest;
+import io.quorate.bytes.system.Age;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.connection.Channels;
+import io.quorate.testsupport.AgeSeed;
 import io.quorate.testsupport.SlowTest;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
@@ -75,7 +77,7 @@ class ForwardingTest {
               WatchCreateRequest.newBuilder()
                   .setKey(bytes("k"))
                   .setRangeEnd(bytes("l"))
-                  .setStartRevision(1))
+                  .setStartRevision(Age.of(AgeSeed.ofCaller()).revision() + 1))
           .build();
 
   private static PlacedCluster cluster;

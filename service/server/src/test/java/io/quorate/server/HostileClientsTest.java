@@ -100,7 +100,10 @@ class HostileClientsTest {
     AtomicBoolean hasEnded = new AtomicBoolean(); // the next call would connect again
     channel.notifyWhenStateChanged(ConnectivityState.READY, () -> hasEnded.set(true));
     WatchCreateRequest large =
-        WatchCreateRequest.newBuilder().setKey(TestServer.bytes(key)).setStartRevision(1).build();
+        WatchCreateRequest.newBuilder()
+            .setKey(TestServer.bytes(key))
+            .setStartRevision(server.revisionAfter(1))
+            .build();
     for (int i = 0; i < 100 && !hasEnded.get(); i++) {
       WatchGrpc.newStub(channel)
           .watch(new NeverReading())

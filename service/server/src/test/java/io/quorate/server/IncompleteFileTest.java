@@ -31,12 +31,13 @@ class IncompleteFileTest {
       throws IOException {
     ServerLimits limits = ServerLimits.ofProcess();
     try (TestServer first = TestServer.alone(folder, limits, "--snapshot-count=100")) {
+
       IntStream.range(0, 8).forEach(i -> first.put("large" + i, 1 << 20));
       first.await(
           "a snapshot with the file",
           () -> {
             IntStream.range(0, 50).forEach(i -> first.put("small", i));
-            return describe(first).getSnapshotIndex() > 200;
+            return describe(first).getSnapshotIndex() > first.age().index() + 200;
           });
     }
     Path values = largestStateFile(folder.resolve("wal"));

@@ -8,6 +8,7 @@ import io.quorate.server.process.ServerLimits;
 import io.quorate.testsupport.FreePorts;
 import io.quorate.testsupport.Programs;
 import io.quorate.testsupport.SystemTest;
+import io.quorate.testsupport.Young;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// instead of 412). The error texts for invalid JSON also differ. The guide lists differences from
 /// the later version.
 @SystemTest
+@Young("it is compared with a new etcd")
 class JsonDifferentialTest {
   private static final Path ETCD = Path.of("/usr/bin/etcd");
 

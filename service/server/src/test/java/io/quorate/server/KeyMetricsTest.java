@@ -23,9 +23,13 @@ class KeyMetricsTest {
   void keys_and_the_last_compaction_are_reported() {
     try (TestServer server = TestServer.alone(folder, TestServer.TIGHT)) {
       List.of("a", "b", "a").forEach(key -> server.put(key, 1));
-      var _ = server.kv().compact(CompactionRequest.newBuilder().setRevision(3).build());
+      var _ =
+          server
+              .kv()
+              .compact(CompactionRequest.newBuilder().setRevision(server.revisionAfter(2)).build());
       assertThat(server.metric("etcd_debugging_mvcc_keys_total")).isEqualTo(2);
-      assertThat(server.metric("etcd_debugging_mvcc_compact_revision")).isEqualTo(3);
+      assertThat(server.metric("etcd_debugging_mvcc_compact_revision"))
+          .isEqualTo(server.revisionAfter(2));
       server.await(
           "the end of the compaction",
           () -> server.metric("etcd_debugging_mvcc_db_compaction_last") > 0);
@@ -33,7 +37,10 @@ class KeyMetricsTest {
               server.metric("etcd_debugging_mvcc_db_compaction_total_duration_milliseconds_count"))
           .isOne();
       assertThat(server.metric("etcd_debugging_mvcc_db_compaction_keys_total")).isZero();
-      var _ = server.kv().compact(CompactionRequest.newBuilder().setRevision(4).build());
+      var _ =
+          server
+              .kv()
+              .compact(CompactionRequest.newBuilder().setRevision(server.revisionAfter(3)).build());
       server.await(
           "the first version of a",
           () -> server.metric("etcd_debugging_mvcc_db_compaction_keys_total") == 1);

@@ -22,6 +22,7 @@ import io.quorate.api.etcd.WatchRequest;
 import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.testsupport.FreePorts;
+import io.quorate.testsupport.Young;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -80,7 +81,9 @@ class KeyspaceAddressTest {
     watch.write(
         WatchRequest.newBuilder()
             .setCreateRequest(
-                WatchCreateRequest.newBuilder().setKey(bytes("k")).setStartRevision(1))
+                WatchCreateRequest.newBuilder()
+                    .setKey(bytes("k"))
+                    .setStartRevision(server.revisionAfter(1)))
             .build());
     assertThat(watch.read().getCreated()).isTrue();
     assertThat(watch.read().getEventsCount()).isOne();
@@ -101,9 +104,9 @@ class KeyspaceAddressTest {
     var ofEvents = MaintenanceGrpc.newBlockingStub(events);
     var ofDefault = MaintenanceGrpc.newBlockingStub(server.channel());
     assertThat(ofEvents.status(StatusRequest.getDefaultInstance()).getHeader().getRevision())
-        .isEqualTo(2);
+        .isEqualTo(server.revisionAfter(1));
     assertThat(ofDefault.status(StatusRequest.getDefaultInstance()).getHeader().getRevision())
-        .isOne();
+        .isEqualTo(server.revisionAfter(0));
     assertThat(ofEvents.hashKV(HashKVRequest.getDefaultInstance()).getHash())
         .isEqualTo(ofEvents.hash(HashRequest.getDefaultInstance()).getHash())
         .isNotEqualTo(ofDefault.hashKV(HashKVRequest.getDefaultInstance()).getHash());
@@ -158,6 +161,7 @@ class KeyspaceAddressTest {
   }
 
   @Test
+  @Young("no data directory may exist")
   void an_invalid_name_is_refused_at_the_start() {
     assertThatThrownBy(() ->
             TestServer.alone(

@@ -46,7 +46,7 @@ class KeyspacesAfterRestartTest {
       for (String name : NAMES) {
         assertThat(b.server().core().keyspaces().find(name).orElseThrow().changes().revision())
             .as("the revision at which watches of %s begin", name)
-            .isEqualTo(2);
+            .isEqualTo(b.revisionAfter(1));
       }
       RangeRequest read = RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build();
       for (String name : NAMES) {

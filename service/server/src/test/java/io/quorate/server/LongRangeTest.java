@@ -45,7 +45,7 @@ class LongRangeTest {
   void one_message_has_all_keys() {
     RangeResponse all = server.kv().range(ALL);
     assertThat(all.getCount()).isEqualTo(KEYS);
-    assertThat(all.getHeader().getRevision()).isEqualTo(KEYS + 2);
+    assertThat(all.getHeader().getRevision()).isEqualTo(server.revisionAfter(KEYS + 1));
     assertThat(all.getKvsList())
         .hasSize(KEYS)
         .extracting(kv -> kv.getKey().toStringUtf8())
@@ -60,7 +60,9 @@ class LongRangeTest {
   @Test
   void its_length_is_known_for_an_earlier_revision_and_a_limit() {
     RangeResponse some =
-        server.kv().range(ALL.toBuilder().setRevision(KEYS + 1).setLimit(10).build());
+        server
+            .kv()
+            .range(ALL.toBuilder().setRevision(server.revisionAfter(KEYS)).setLimit(10).build());
     assertThat(some.getMore()).isTrue();
     assertThat(some.getKvsList()).hasSize(10).extracting(KeyValue::getVersion).containsOnly(1L);
   }

@@ -122,8 +122,10 @@ class LostKeyspaceTest {
 
       assertThat(cluster.kv(0, "orders").range(ALL).getKvsList().equals(before.getKvsList()))
           .isTrue();
-      assertThatThrownBy(
-              () -> cluster.kv(0, "orders").range(ALL.toBuilder().setRevision(14).build()))
+      assertThatThrownBy(() ->
+              cluster
+                  .kv(0, "orders")
+                  .range(ALL.toBuilder().setRevision(cluster.server(0).revisionAfter(13)).build()))
           .hasMessageContaining("compacted");
       var _ = leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(5).build());
       RangeResponse after = cluster.kv(1, "orders").range(ALL);

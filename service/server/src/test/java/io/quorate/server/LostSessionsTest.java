@@ -174,11 +174,11 @@ class LostSessionsTest {
     String history;
     try (TestServer server = start("first")) {
       server.put("k", 1);
-      Watcher watcher = new Watcher(server, "name", 2);
+      Watcher watcher = new Watcher(server, "name", server.revisionAfter(1));
       assertThat(watcher.next().getCreated()).isTrue();
       assertThat(watcher.next().getEventsCount()).isOne();
       history = Objects.requireNonNull(watcher.headers.get().get(HISTORY));
-      Watcher same = new Watcher(server, history, 3);
+      Watcher same = new Watcher(server, history, server.revisionAfter(2));
       assertThat(same.next().getCreated()).isTrue();
       server.put("k", 1);
       assertThat(same.next().getEventsCount()).isOne();
@@ -187,9 +187,9 @@ class LostSessionsTest {
       for (int i = 0; i < 5; i++) {
         server.put("k", 1);
       }
-      Watcher other = new Watcher(server, history, 4);
+      Watcher other = new Watcher(server, history, server.revisionAfter(3));
       assertThat(other.next().getCreated()).isTrue();
-      assertThat(other.next().getCompactRevision()).isEqualTo(6);
+      assertThat(other.next().getCompactRevision()).isEqualTo(server.revisionAfter(5));
     }
   }
 

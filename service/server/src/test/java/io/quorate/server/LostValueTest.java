@@ -68,7 +68,7 @@ class LostValueTest {
           "a snapshot with it",
           () -> {
             IntStream.range(0, 50).forEach(i -> first.put("small", i));
-            return describe(first).getSnapshotIndex() > 200;
+            return describe(first).getSnapshotIndex() > first.age().index() + 200;
           });
       lastRevision = first.kv().txn(putIfEqual("decided")).getHeader().getRevision();
     }
@@ -172,7 +172,11 @@ class LostValueTest {
         WatchGrpc.newStub(server.channel()).watch(observer(responses));
     requests.onNext(watch(WatchCreateRequest.newBuilder().setKey(KEY).setWatchId(1)));
     requests.onNext(
-        watch(WatchCreateRequest.newBuilder().setKey(KEY).setWatchId(2).setStartRevision(2)));
+        watch(
+            WatchCreateRequest.newBuilder()
+                .setKey(KEY)
+                .setWatchId(2)
+                .setStartRevision(server.revisionAfter(1))));
     assertThat(next(responses).getCreated()).isTrue();
     assertThat(next(responses).getCreated()).isTrue();
     WatchResponse ended = next(responses);

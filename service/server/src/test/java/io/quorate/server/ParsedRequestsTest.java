@@ -127,9 +127,9 @@ class ParsedRequestsTest {
               .setKey(bytes("k"))
               .setValue(ByteString.copyFrom(new byte[6 << 20]))
               .build();
-      assertThat(server.kv().put(put).getHeader().getRevision()).isEqualTo(2);
+      assertThat(server.kv().put(put).getHeader().getRevision()).isEqualTo(server.revisionAfter(1));
       assertThat(server.kv().withCompression("gzip").put(put).getHeader().getRevision())
-          .isEqualTo(3);
+          .isEqualTo(server.revisionAfter(2));
     }
   }
 

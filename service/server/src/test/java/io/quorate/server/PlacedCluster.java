@@ -84,7 +84,7 @@ final class PlacedCluster implements AutoCloseable {
     return servers.get(index);
   }
 
-  /// Creates a keyspace, and waits until its replicas know a leader.
+  /// Creates a keyspace, and waits until its replicas know a leader and have its first revision.
   void create(String name, int... replicas) {
     SortedSet<NodeId> ids = ids(replicas);
     submit(
@@ -105,6 +105,7 @@ final class PlacedCluster implements AutoCloseable {
               () ->
                   routes
                       .served(name)
+                      .filter(found -> found.keys().floor().isReached())
                       .flatMap(found -> found.status().engine().leader())
                       .isPresent());
     }

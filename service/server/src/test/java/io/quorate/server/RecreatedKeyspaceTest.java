@@ -136,13 +136,13 @@ class RecreatedKeyspaceTest {
   void a_watch_from_a_revision_that_the_keyspace_has_not_reached_says_that_changes_are_missing()
       throws Exception {
     var _ = kv.put(PutRequest.newBuilder().setKey(READ.getKey()).build());
-    Watcher next = new Watcher(0, 3);
+    Watcher next = new Watcher(0, server.revisionAfter(2));
     assertThat(next.next().getCreated()).isTrue();
-    Watcher later = new Watcher(0, 4);
+    Watcher later = new Watcher(0, server.revisionAfter(3));
     assertThat(later.next().getCreated()).isTrue();
     WatchResponse ended = later.next();
     assertThat(ended.getCanceled()).isTrue();
-    assertThat(ended.getCompactRevision()).isEqualTo(2);
+    assertThat(ended.getCompactRevision()).isEqualTo(server.revisionAfter(1));
     var _ = kv.put(PutRequest.newBuilder().setKey(READ.getKey()).build());
     assertThat(next.next().getEventsCount()).isEqualTo(1);
   }

@@ -33,9 +33,9 @@ class ReplicaServiceTest {
 
       DescribeResponse ofDefault = describe(server, "default");
       assertThat(ofDefault.hasFileCheck()).isTrue();
-      assertThat(ofDefault.getHeader().getRevision()).isEqualTo(2);
+      assertThat(ofDefault.getHeader().getRevision()).isEqualTo(server.revisionAfter(1));
       DescribeResponse ofOrders = describe(server, "orders");
-      assertThat(ofOrders.getHeader().getRevision()).isOne();
+      assertThat(ofOrders.getHeader().getRevision()).isEqualTo(server.revisionAfter(0));
       assertThat(ofOrders.getRole()).isEqualTo("leader");
       assertThat(ofOrders.getGroups())
           .isEqualTo(ofDefault.getGroups())

@@ -26,6 +26,7 @@ import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.store.KvGroup;
 import io.quorate.testsupport.FreePorts;
 import io.quorate.testsupport.SlowTest;
+import io.quorate.testsupport.Young;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// No revision is used twice under one name, and each recovery begins a timeline.
 @SlowTest
 @Timeout(180)
+@Young("it follows each jump of revisions from 1 on")
 class RevisionsAfterLossTest {
   private static final long BILLION = 1_000_000_000;
 

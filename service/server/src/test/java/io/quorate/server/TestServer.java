@@ -9,6 +9,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
+import io.quorate.bytes.system.Age;
 import io.quorate.memory.MemoryTable;
 import io.quorate.memory.Share;
 import io.quorate.protocol.EngineName;
@@ -19,6 +20,7 @@ import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.WorkerThreads;
+import io.quorate.testsupport.AgeSeed;
 import io.quorate.testsupport.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -45,7 +47,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// A server in this JVM on free loopback ports, with a gRPC client.
+/// A server in this JVM on free loopback ports, with a gRPC client. Most begin old ([OldFounder]).
 public final class TestServer implements AutoCloseable {
   /// Limits that tests reach quickly and with little data.
   public static final ServerLimits TIGHT = tight(Duration.ofSeconds(15));
@@ -81,6 +83,7 @@ public final class TestServer implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Duration PAUSE = Duration.ofMillis(5);
 
+  private final long ageSeed = AgeSeed.ofCaller();
   private final EtcdServer server;
   private final int port;
   private final int monitoringPort;
@@ -104,6 +107,7 @@ public final class TestServer implements AutoCloseable {
     flags.add("--election-timeout=100");
     flags.add("--initial-cluster=a=" + url(ports.get(1)));
     moreFlags.forEach(flag -> flags.add(flag.replace(OWN_URL, url(port))));
+    OldFounder.prepare(flags, ageSeed);
     this.server = EtcdServer.start(ServerOptions.parse(flags), bounds);
     this.channel = newChannel();
   }
@@ -158,6 +162,16 @@ public final class TestServer implements AutoCloseable {
 
   private static String name(int index) {
     return String.valueOf((char) ('a' + index));
+  }
+
+  /// The age at which the servers of this test begin.
+  public Age age() {
+    return Age.of(ageSeed);
+  }
+
+  /// The revision of a keyspace of this test after so many writes.
+  public long revisionAfter(long writes) {
+    return age().revision() + writes;
   }
 
   int port() {

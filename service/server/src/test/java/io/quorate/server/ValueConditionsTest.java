@@ -55,8 +55,8 @@ class ValueConditionsTest {
   @Test
   void a_put_that_keeps_the_value_returns_the_previous_version() {
     var answer = server.kv().put(keep());
-    assertThat(answer.getHeader().getRevision()).isEqualTo(3);
-    assertThat(answer.getPrevKv().getModRevision()).isEqualTo(2);
+    assertThat(answer.getHeader().getRevision()).isEqualTo(server.revisionAfter(2));
+    assertThat(answer.getPrevKv().getModRevision()).isEqualTo(server.revisionAfter(1));
     assertThat(server.kv().put(keep()).getPrevKv().getValue())
         .isEqualTo(answer.getPrevKv().getValue());
   }
@@ -66,8 +66,9 @@ class ValueConditionsTest {
     ByteString value = server.kv().put(keep()).getPrevKv().getValue();
     TxnResponse equal = server.kv().txn(keepIf(value));
     assertThat(equal.getSucceeded()).isTrue();
-    assertThat(equal.getHeader().getRevision()).isEqualTo(4);
-    assertThat(equal.getResponses(0).getResponsePut().getPrevKv().getModRevision()).isEqualTo(3);
+    assertThat(equal.getHeader().getRevision()).isEqualTo(server.revisionAfter(3));
+    assertThat(equal.getResponses(0).getResponsePut().getPrevKv().getModRevision())
+        .isEqualTo(server.revisionAfter(2));
     TxnResponse different = server.kv().txn(keepIf(TestServer.bytes("other")));
     assertThat(different.getSucceeded()).isFalse();
     assertThat(different.getResponsesCount()).isZero();

@@ -120,21 +120,28 @@ class ZooKeeperBackupTest {
           RawTreeClient.Session session = client.connect(0, new byte[16], 60_000);
           long seen = client.create("/n" + i, "x".repeat(400_000)).zxid();
           var keys = server.keyspaces().find("zookeeper").orElseThrow().keys();
-          var _ = keys.submit(new Command.SkipRevisions(i * 1000L)).join().orElseThrow();
+          var _ =
+              keys.submit(new Command.SkipRevisions(server.revisionAfter(i * 1000L - 1)))
+                  .join()
+                  .orElseThrow();
           assertThat(client.isEnded()).isTrue();
           assertThat(RawTreeClient.continues(port, session, seen)).isFalse();
         }
       }
       try (RawTreeClient client = RawTreeClient.connected(port)) {
-        assertThat(client.create("/last", "").zxid()).isEqualTo(12_002);
+        assertThat(client.create("/last", "").zxid()).isEqualTo(server.revisionAfter(12_001));
       }
     }
-    try (TestServer _ = TestServer.alone(folder, TestServer.TIGHT, flags);
+    try (TestServer server = TestServer.alone(folder, TestServer.TIGHT, flags);
         RawTreeClient client = RawTreeClient.connected(port)) {
       client.send(
           -8,
           RawTreeClient.SET_WATCHES,
-          new RawTreeClient.Record().i64(11_500).texts("/n2").texts().texts());
+          new RawTreeClient.Record()
+              .i64(server.revisionAfter(11_499))
+              .texts("/n2")
+              .texts()
+              .texts());
       assertThat(client.readEvent().path()).isEqualTo("/n2");
     }
   }

@@ -75,7 +75,10 @@ final class ReusedName extends TestbedWorkload {
           "a second write to keyspace %s has got revision %d",
           KEYSPACE,
           written.revision());
-      if (written.revision() > RESTORED_REVISION) {
+      // In an old cluster, the first keyspace with the name has high revisions, too.
+      boolean hasJumped =
+          Math.abs(written.revision() - testbed.firstRevision()) > RESTORED_REVISION / 2;
+      if (written.revision() > RESTORED_REVISION && hasJumped) {
         countAnswer("writes above former revisions");
       }
     }
