@@ -121,6 +121,20 @@ public record Scenario(
         others);
   }
 
+  /// A copy that begins with a new cluster.
+  public Scenario withYoungCluster() {
+    return new Scenario(
+        seed,
+        nodes,
+        clients,
+        requestsPerSecond,
+        workload,
+        durationMillis,
+        settings.withAgeOf(0),
+        faults,
+        others);
+  }
+
   Scenario withOthers(List<ExtraGroup> fewer) {
     return new Scenario(
         seed, nodes, clients, requestsPerSecond, workload, durationMillis, settings, faults, fewer);

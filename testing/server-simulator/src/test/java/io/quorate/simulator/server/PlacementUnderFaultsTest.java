@@ -44,7 +44,8 @@ class PlacementUnderFaultsTest {
   void a_resize_names_as_many_members_as_are_wanted() {
     Swarm swarm = Swarm.of(EngineName.RAFT).withWorkload(Workload.Kind.PLACEMENT);
 
-    assertThat(ServersUnderFaultsTest.run(swarm.scenario(935436791)).requests()).isPositive();
+    assertThat(ServersUnderFaultsTest.run(swarm.scenario(935436791).withYoungCluster()).requests())
+        .isPositive();
   }
 
   @CampaignTest

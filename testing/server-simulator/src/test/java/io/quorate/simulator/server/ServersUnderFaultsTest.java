@@ -69,7 +69,7 @@ class ServersUnderFaultsTest {
   @SlowTest
   @Test
   void an_older_snapshot_with_the_log_after_it_is_no_loss() {
-    assertThat(run(inTurn(796041385)).requests()).isPositive();
+    assertThat(run(inTurn(796041385).withYoungCluster()).requests()).isPositive();
   }
 
   private static Scenario inTurn(long seed) {
