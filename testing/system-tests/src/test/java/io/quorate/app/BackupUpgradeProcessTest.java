@@ -58,7 +58,7 @@ class BackupUpgradeProcessTest {
       assertThat(run(THIS_BUILD, restore)).contains("Nothing was changed");
 
       startArchiver(THIS_BUILD, RUN + at);
-      await("status" + at, "may lack keys");
+      await("status" + at, "NOT ARCHIVED");
       server.stop();
       cluster.withCommand(server, Quorate.command(List.of("server"))).start();
       assertThat(await("archive verify archive", "with 100 keys"))

@@ -272,7 +272,12 @@ public final class Archiver {
     try {
       boolean isAhead =
           point.time().isAfter(host.now().plus(PointWriter.CLOCK_DIFFERENCE_MAX.multipliedBy(2)));
-      reporter.report(point, points.endedSpans(), points.problem(), isAhead);
+      String problem = points.problem();
+      reporter.report(point, points.endedSpans(), problem, isAhead);
+      if (!problem.isEmpty()) {
+        enter("stores points, but has a problem: " + problem);
+        return;
+      }
       enter(
           isAhead
               ? "a clock was wrong, and points cannot be chosen by their time until %s; archive to another location"

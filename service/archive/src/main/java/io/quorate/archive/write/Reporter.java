@@ -78,7 +78,9 @@ final class Reporter {
             .setAgeMaxMillis(ageMax.toMillis())
             .setArchiveId(point.source().archive())
             .setPoint(point.number())
-            .addAllBehind(isAhead ? List.of(Span.ALL) : behind(point, recent));
+            // A member of 0.6 drops the problem, but this makes it refer to the log.
+            .addAllBehind(
+                isAhead || !problem.isEmpty() ? List.of(Span.ALL) : behind(point, recent));
     if (!reported.equals(Optional.of(coverage))) {
       status.setCoverage(coverage);
     }
