@@ -6,8 +6,10 @@ import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.DropKeyspaceRequest;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.ListKeyspacesRequest;
+import io.quorate.bytes.system.Age;
 import io.quorate.protocol.EngineName;
 import io.quorate.runtime.recovery.StoppedNode;
+import io.quorate.testsupport.AgeSeed;
 import io.quorate.testsupport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// the keyspace was dropped while the server was down, and the server has received the catalogue in
 /// a snapshot.
 class KeyspaceDroppedWhileDownTest {
-  private static final long GROUP = 1000;
+  private static final long GROUP = Age.of(AgeSeed.ofCaller()).lastGroup() + 1;
 
   @TempDir private Path folder;
 
