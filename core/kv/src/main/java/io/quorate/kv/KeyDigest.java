@@ -16,6 +16,8 @@ public record KeyDigest(long versions, long sum) {
     private long versions;
     private long sum;
 
+    public Builder() {}
+
     public void add(KeyValue version) {
       add(
           version.key(),
