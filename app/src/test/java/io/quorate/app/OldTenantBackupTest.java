@@ -64,6 +64,8 @@ class OldTenantBackupTest {
     server.ask(0, "snapshot save @blue.db --keyspace blue");
     String early = ARCHIVE + " --at " + server.awaitPoint();
     assertThat(server.run(0, "archive verify " + ARCHIVE)).contains("intact", "with 100 keys");
+    assertThat(server.run(0, "archive verify --since latest " + ARCHIVE)).contains("Points: 1,");
+    server.run(64, "archive verify --since soon " + ARCHIVE);
     for (String source : List.of("@all.db", "@blue.db", early)) {
       assertThat(server.ask(0, "keyspace restore blue --replace " + source))
           .doesNotContain("warning");
@@ -73,7 +75,7 @@ class OldTenantBackupTest {
     long ofBlue = revision("blue");
     long ofLater = revision("later");
     server.awaitPoint();
-    assertThat(server.ask(0, "status")).contains("/archive: points since");
+    assertThat(server.ask(0, "status")).contains("/archive: no gap since");
     server.stopArchivers();
 
     server.run(0, "archive extract %s @early.db".formatted(early));

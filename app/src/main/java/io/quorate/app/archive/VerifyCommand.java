@@ -6,12 +6,17 @@ import io.quorate.archive.read.Catalog;
 import io.quorate.archive.read.Coverage;
 import io.quorate.archive.read.Verification;
 import io.quorate.cli.archive.ByteProgress;
+import io.quorate.cli.archive.TimeText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /// `quorate archive verify`.
 @Command(
@@ -38,6 +43,7 @@ final class VerifyCommand extends ArchiveReading {
 
   record Report(
       String timeline,
+      String firstPoint,
       String lastPoint,
       long points,
       long bases,
@@ -60,16 +66,38 @@ final class VerifyCommand extends ArchiveReading {
     }
   }
 
+  @Option(
+      names = "--since",
+      paramLabel = "TIME",
+      description =
+          "Check only what restores from this time on need, so that known damage does not hide new damage. It is written as for 'archive extract --at'.")
+  private @Nullable String since;
+
+  private Instant begin = Instant.MIN;
+
+  @Override
+  void checkOptions() {
+    if (since != null) {
+      try {
+        begin = new TimeText(Instant.now(), ZoneId.systemDefault()).parse(since);
+      } catch (IllegalArgumentException e) {
+        throw usageError("--since '%s' %s".formatted(since, e.getMessage()));
+      }
+    }
+  }
+
   @Override
   int read(Catalog catalog) throws IOException {
     List<Report> reports = new ArrayList<>();
     try (ByteProgress progress = new ByteProgress(progress(), "checked")) {
-      for (Coverage timeline : catalog.timelines()) {
+      for (Coverage whole : catalog.timelines()) {
+        Coverage timeline = whole.since(begin);
         Verification.Result result =
             new Verification(timeline, progress).run(Path.of(System.getProperty("java.io.tmpdir")));
         reports.add(
             new Report(
                 "%016x".formatted(timeline.timeline().id()),
+                timeline.newest().oldest().time().toString(),
                 timeline.newest().time().toString(),
                 result.points(),
                 result.bases(),
@@ -98,8 +126,9 @@ final class VerifyCommand extends ArchiveReading {
     }
     report.doubtful.forEach(each -> out.println(doubt(each.keyspace, each.from, each.to)));
     out.printf(
-        "Timeline %s up to %s: %s. Points: %,d, bases: %,d, bytes: %,d. Chains replayed: %,d, compared with the next base: %,d.%n",
+        "Timeline %s from %s up to %s: %s. Points: %,d, bases: %,d, bytes: %,d. Chains replayed: %,d, compared with the next base: %,d.%n",
         report.timeline,
+        report.firstPoint,
         report.lastPoint,
         report.problems.isEmpty()
             ? (report.doubtful.isEmpty() ? "intact" : "undamaged, but DOUBTFUL")

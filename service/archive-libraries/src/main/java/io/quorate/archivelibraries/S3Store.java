@@ -244,6 +244,21 @@ final class S3Store implements ObjectStore {
 
   /// One at a time, because the request for several needs a checksum that some stores refuse.
   @Override
+  public List<String> folders() throws IOException {
+    String top = keyOf("");
+    try {
+      return client
+          .listObjectsV2Paginator(list -> list.bucket(bucket).prefix(top).delimiter("/"))
+          .commonPrefixes()
+          .stream()
+          .map(folder -> folder.prefix().substring(top.length()).replace("/", ""))
+          .toList();
+    } catch (SdkException | UncheckedIOException e) {
+      throw failure("list", "", e);
+    }
+  }
+
+  @Override
   public void delete(String name) throws IOException {
     try {
       client.deleteObject(delete -> delete.bucket(bucket).key(keyOf(name)));

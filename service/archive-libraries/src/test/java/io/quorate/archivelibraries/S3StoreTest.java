@@ -130,6 +130,7 @@ class S3StoreTest {
     try (S3Store store = open("early")) {
       assertThat(create(store, "a/b", content)).isTrue();
       assertThat(create(store, "a/b", content)).isFalse();
+      assertThat(store.folders()).containsExactly("a");
     }
     AwsSettings wrong =
         new AwsSettings(Map.of("AWS_ACCESS_KEY_ID", "nobody", "AWS_SECRET_ACCESS_KEY", "wrong"));

@@ -10,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A store with its key. An object in the folder `timelines` announces each timeline, and says in
@@ -23,32 +24,43 @@ public record Archive(ObjectStore store, Cipher cipher) {
       Pattern.compile("Quorate archive, format (\\d{1,9})(.*)\\n");
   private static final int ANNOUNCEMENT_BYTES_MAX = 200;
 
-  /// The ids of the timelines.
+  /// The ids of the timelines, also of those whose announcement is lost. It is the oldest object,
+  /// which a lifecycle rule would delete first.
   ///
   /// @throws ArchiveException if there is none
   public List<Long> timelines() throws IOException {
     List<Long> ids =
-        store.list(TIMELINES, Integer.MAX_VALUE).stream()
-            .map(ObjectStore.Listed::name)
+        Stream.concat(
+                store.list(TIMELINES, Integer.MAX_VALUE).stream().map(ObjectStore.Listed::name),
+                store.folders().stream())
+            .distinct()
             .filter(ID.asMatchPredicate())
             .map(name -> Long.parseUnsignedLong(name, 16))
             .toList();
     if (ids.isEmpty()) {
       throw new ArchiveException(
-          "%s holds no archive, because its folder %s is missing or empty; give the location that 'quorate archive run --to' has"
-              .formatted(store.location(), TIMELINES));
+          "%s holds no archive; give the location that 'quorate archive run --to' has"
+              .formatted(store.location()));
     }
     return ids;
   }
 
   /// @throws ArchiveException if the timeline cannot be read with this release or cipher
   public Timeline open(long id) throws IOException {
+    try {
+      return openAnnounced(id);
+    } catch (NoSuchFileException _) {
+      return new Timeline(this, id, store);
+    }
+  }
+
+  private Timeline openAnnounced(long id) throws IOException {
     String name = nameOf(id);
     String text = store.read(name, 0, ANNOUNCEMENT_BYTES_MAX).toUtf8();
     if (text.equals(announcement(isEncrypted()))) {
       return new Timeline(this, id, store);
     }
-    String reason = "is damaged";
+    String reason = "is damaged; delete it, because restores do not need it";
     Matcher announced = ANNOUNCEMENT.matcher(text);
     if (text.equals(announcement(!isEncrypted()))) {
       reason =
@@ -64,13 +76,13 @@ public record Archive(ObjectStore store, Cipher cipher) {
   /// Opens a timeline. It is announced only if it does not exist, so a full store is no obstacle.
   public Timeline create(long id) throws IOException {
     try {
-      return open(id);
+      return openAnnounced(id);
     } catch (NoSuchFileException _) {
       try (ScratchFile file = new ScratchFile()) {
         file.append(Bytes.utf8(announcement(isEncrypted())));
         var _ = store.create(nameOf(id), file.channel());
       }
-      return open(id);
+      return openAnnounced(id);
     }
   }
 

@@ -74,6 +74,11 @@ public record Point(
     return Stream.concat(whole.stream(), entries.stream().flatMap(entry -> entry.span().stream()));
   }
 
+  public Point withOldest(Stamp other) {
+    return new Point(
+        stamp, other, source, settings, endedSpans, whole, entries, retention, doubtfulUntil);
+  }
+
   public Point withSettings(Extent other) {
     return new Point(
         stamp, oldest, source, other, endedSpans, whole, entries, retention, doubtfulUntil);

@@ -89,7 +89,7 @@ public final class Catalog {
   /// One keyspace, as the last point at or before a time has it.
   public Selection keyspaceAt(String name, Instant time) throws IOException {
     Candidate chosen = choose(requireName(name), time);
-    Point point = chosen.coverage.lastWith(name, chosen.coverage.pointAt(chosen.span, time));
+    Point point = pointAt(chosen, time);
     Selection.State state = Selection.State.at(point, point.entry(name).orElseThrow());
     return select(chosen.coverage, point, List.of(state), List.of());
   }
@@ -97,7 +97,7 @@ public final class Catalog {
   /// All keyspaces, as the last whole point at or before a time has them.
   public Selection clusterAt(Instant time) throws IOException {
     Candidate chosen = choose(Span.ALL, time);
-    Point point = chosen.coverage.lastWith(Span.ALL, chosen.coverage.pointAt(chosen.span, time));
+    Point point = pointAt(chosen, time);
     List<Selection.State> states =
         point.entries().stream().map(entry -> Selection.State.at(point, entry)).toList();
     Point newest = chosen.coverage.newest();
@@ -106,7 +106,24 @@ public final class Catalog {
           "the points after %s lack keyspaces, or have transactions in part. Give that time, or use --allow-partial for the newest point, of %s"
               .formatted(point.time(), newest.time()));
     }
-    return select(chosen.coverage, point, states, List.of());
+    return select(
+        chosen.coverage,
+        point,
+        states,
+        chosen.coverage.hasPointAfter(point, time)
+            ? List.of(
+                "later points have newer writes, but lack keyspaces or have transactions in part; --allow-partial takes them")
+            : List.of());
+  }
+
+  private static Point pointAt(Candidate chosen, Instant time) throws IOException {
+    try {
+      return chosen.coverage.lastWith(
+          chosen.span.keyspace(), chosen.coverage.pointAt(chosen.span, time));
+    } catch (ArchiveException e) {
+      throw new ArchiveException(
+          e.getMessage() + "; --allow-partial takes an earlier point that can be read");
+    }
   }
 
   /// The last point at or before a time. A keyspace that it lacks comes from an earlier one.
@@ -178,7 +195,7 @@ public final class Catalog {
     List<String> warnings = new ArrayList<>(known);
     if (timelines.size() > 1) {
       warnings.add(
-          "the archive has several timelines, and %016x was chosen:%s"
+          "the archive has several timelines, and %016x was chosen: %s"
               .formatted(chosen.timeline().id(), describe(timelines)));
     }
     SortedMap<String, Long> reached = reachedRevisions(warnings);
@@ -217,7 +234,7 @@ public final class Catalog {
   }
 
   private static String describe(List<Coverage> some) {
-    return some.stream().map(each -> "\n  " + each.describe()).collect(Collectors.joining());
+    return some.stream().map(Coverage::describe).collect(Collectors.joining("; "));
   }
 
   /// One keyspace at a revision.
@@ -293,7 +310,7 @@ public final class Catalog {
             .toList();
     if (possible.size() > 1) {
       throw new ArchiveException(
-          "%s has several timelines%s; choose one with --timeline:%s"
+          "%s has several timelines%s; choose one with --timeline: %s"
               .formatted(
                   location, time.equals(LATEST) ? "" : " for that time", describe(possible)));
     }

@@ -213,6 +213,24 @@ public final class Coverage {
     }
   }
 
+  /// Whether the next point is known to be at or before a time.
+  boolean hasPointAfter(Point point, Instant time) throws IOException {
+    long next = Math.max(point.number() + 1, newest.oldest().point());
+    try {
+      return next <= newest.number()
+          && (!time.isBefore(newest.time()) || !timeline.timeOf(next).isAfter(time));
+    } catch (ArchiveException _) {
+      return false;
+    }
+  }
+
+  /// The part that a restore to this time or a later one needs.
+  public Coverage since(Instant time) throws IOException {
+    return time.isAfter(newest.oldest().time())
+        ? new Coverage(timeline, newest.withOldest(pointAt(allPoints(), time).stamp()), unreadable)
+        : this;
+  }
+
   /// The last point at or before a time that can be read.
   ///
   /// @param warnings gets the reason if a later one may be meant

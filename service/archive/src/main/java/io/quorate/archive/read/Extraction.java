@@ -41,11 +41,11 @@ public record Extraction(Selection selection, boolean allowsPartial, LongConsume
     try {
       return write(file, new SelectionWriter(selection, replay), content);
     } catch (ArchiveException _) {
-      Salvage salvage = new Salvage(selection.timeline(), replay);
+      Fallback fallback = new Fallback(selection.timeline(), replay);
       Selection wanted =
-          content == Content.KEYS ? selection : salvage.withSettings(selection, allowsPartial);
+          content == Content.KEYS ? selection : fallback.withSettings(selection, allowsPartial);
       return write(
-          file, new SelectionWriter(salvage.repair(wanted, allowsPartial), replay), content);
+          file, new SelectionWriter(fallback.repair(wanted, allowsPartial), replay), content);
     }
   }
 

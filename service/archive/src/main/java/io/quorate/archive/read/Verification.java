@@ -121,7 +121,7 @@ public final class Verification {
         attempt(run, isNewest ? () -> restore(trial, run.last) : () -> trial.replay(run.last));
       }
       runsByGroup.values().forEach(runs -> attempt(trial, runs));
-      addLosses(new Salvage(timeline, replay), unreadable);
+      addLosses(new Fallback(timeline, replay), unreadable);
       return result(last - first + 1, bases);
     } catch (UncheckedIOException e) {
       throw e.getCause();
@@ -317,7 +317,7 @@ public final class Verification {
   /// Tries the runs that may need a damaged object, as a restore would.
   ///
   /// @param unreadable any other damaged base can be read, and gives a wrong result
-  private void addLosses(Salvage salvage, Set<String> unreadable) throws IOException {
+  private void addLosses(Fallback fallback, Set<String> unreadable) throws IOException {
     NavigableSet<Long> points = new TreeSet<>();
     damaged.forEach(object -> timeline.pointOf(object).ifPresent(points::add));
     for (Run run : allRuns()) {
@@ -328,10 +328,10 @@ public final class Verification {
       } else if (damaged.contains(base)
           || (!points.isEmpty() && state.chain().points().anyMatch(points::contains))) {
         try {
-          var _ = salvage.exact(state);
+          var _ = fallback.exact(state);
         } catch (ArchiveException damage) {
           Stamp good =
-              salvage.lastGood(state, damage).map(Selection.State::stamp).orElse(Stamp.ZERO);
+              fallback.lastGood(state, damage).map(Selection.State::stamp).orElse(Stamp.ZERO);
           losses.add(state.entry().name(), Stamp.later(run.first, after(good)), state.stamp());
         }
       }

@@ -99,6 +99,11 @@ public final class DirectoryStore implements ObjectStore {
     return objects;
   }
 
+  @Override
+  public List<String> folders() throws IOException {
+    return Files.isDirectory(root) ? names(root) : List.of();
+  }
+
   private static List<String> names(Path folder) throws IOException {
     if (isAbsent(folder)) {
       return List.of();

@@ -23,6 +23,11 @@ public interface ObjectStore extends ObjectReader, Closeable {
   /// The first objects of a folder, sorted by name.
   List<Listed> list(String folder, int limit) throws IOException;
 
+  /// The names of the folders at the top, if the store can tell them.
+  default List<String> folders() throws IOException {
+    return List.of();
+  }
+
   /// Succeeds if there is no such object.
   void delete(String name) throws IOException;
 

@@ -54,7 +54,7 @@ final class ChainCheck {
       damagedUntil = point.number();
       host.log()
           .accept(
-              "objects have disappeared from the archive, so %d keyspaces get new bases; run 'quorate archive verify', and check the rules of the store"
+              "objects have disappeared from the archive (keyspaces that get a new base: %d); run 'quorate archive verify', and check the rules of the store"
                   .formatted(broken.size()));
     }
     var _ = timeline.archive().create(timeline.id()); // its announcement is the oldest object

@@ -250,7 +250,7 @@ final class PointWriter {
             .filter(entry -> entry.base().filter(chains::isBroken).isPresent())
             .count();
     if (broken > 0) {
-      return "objects have disappeared, and %d keyspaces wait for new bases".formatted(broken);
+      return "objects have disappeared (keyspaces that wait for a new base: %d)".formatted(broken);
     }
     return point.doubtfulUntil().equals(point.stamp())
         ? "bases from a release before 0.7 may lack keys, and are replaced when the members are upgraded"

@@ -105,6 +105,11 @@ class CatalogTest {
     assertThat(catalog().keyspaceAt("blue", at(25)).point().time()).isEqualTo(at(10));
     assertThat(catalog().keyspaceAt("default", at(25)).point().time()).isEqualTo(at(20));
     assertThat(catalog().clusterAt(at(25)).point().time()).isEqualTo(at(10));
+    assertThat(catalog().clusterAt(at(25)).warnings())
+        .singleElement()
+        .asString()
+        .contains("--allow-partial");
+    assertThat(catalog().clusterAt(at(15)).warnings()).isEmpty();
     assertThat(catalog().clusterAt(at(45)).point().time()).isEqualTo(at(30));
     assertThat(catalog().keyspaceAtRevision("blue", 21).point().time()).isEqualTo(at(30));
   }
@@ -178,5 +183,15 @@ class CatalogTest {
     Files.writeString(
         folder.resolve("timelines/0000000000000001"), "Quorate archive, format 2, other\n");
     assertThatThrownBy(this::catalog).hasMessageContaining("later release");
+  }
+
+  @Test
+  void a_timeline_is_found_without_its_announcement() throws IOException {
+    write(1, 0, 10);
+    write(2, 20);
+    Files.delete(folder.resolve("timelines/0000000000000001"));
+    assertThat(catalog().clusterAt(at(5)).timeline().id()).isOne();
+    assertThatThrownBy(() -> catalog().clusterAt(Catalog.LATEST))
+        .hasMessageContaining("--timeline");
   }
 }

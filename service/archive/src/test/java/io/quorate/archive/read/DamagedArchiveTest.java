@@ -102,6 +102,7 @@ class DamagedArchiveTest {
     assertThat(warnings).hasSize(2).contains(Selection.NOT_WHOLE);
     assertThat(restore(at(6))).isEqualTo("default 6, blue 6");
     assertThat(texts(verify().losses())).containsExactly("blue 3-5");
+    assertThat(new Verification(coverage().since(at(6)), _ -> {}).run(folder).problems()).isEmpty();
 
     archive.deleteBase("blue", 6);
     assertThat(restorePartly(at(7))).isEqualTo("default 7, blue 2");

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads a time in the past as people type it.
 ///
 /// @param zone of times that name none
-record TimeText(Instant now, ZoneId zone) {
+public record TimeText(Instant now, ZoneId zone) {
   private static final String FORMS =
       "write 2026-12-30T10:04:00Z, \"2026-12-30 10:04\", 10:04, \"15m ago\" or latest";
 
@@ -37,7 +37,7 @@ record TimeText(Instant now, ZoneId zone) {
 
   /// @return [Catalog#LATEST] for `latest` and `now`
   /// @throws IllegalArgumentException with a reason that can follow the text
-  Instant parse(String typed) {
+  public Instant parse(String typed) {
     String text = typed.replaceAll("[\\s\\h]+", " ").replaceAll("^[ \"'“”]+|[ \"'“”]+$", "");
     String lower = text.toLowerCase(Locale.ROOT);
     if (lower.equals("latest") || lower.equals("now")) {

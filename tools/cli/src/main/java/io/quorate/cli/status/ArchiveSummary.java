@@ -66,6 +66,6 @@ record ArchiveSummary(
     }
     return restorableSince == null
         ? "no recent point has all keyspaces"
-        : "points since %s, the last one %s ago".formatted(restorableSince, StatusText.time(ageMs));
+        : "no gap since %s, last point %s ago".formatted(restorableSince, StatusText.time(ageMs));
   }
 }

@@ -13,12 +13,12 @@ import java.util.OptionalLong;
 ///
 /// A chain goes on when it gets a new base. So an older base with more links gives the same state,
 /// and the loss of a base costs nothing while the one before it is kept.
-final class Salvage {
+final class Fallback {
   private final Timeline timeline;
   private final Replay replay;
   private final EarlierStates earlier;
 
-  Salvage(Timeline timeline, Replay replay) {
+  Fallback(Timeline timeline, Replay replay) {
     this.timeline = timeline;
     this.replay = replay;
     this.earlier = new EarlierStates(timeline);
@@ -68,7 +68,7 @@ final class Salvage {
                         "--allow-partial takes it from its last good point, of "
                             + state.stamp().time())
                     .orElse(
-                        "No earlier point can restore it"
+                        "No earlier point has a complete copy"
                             + (hasOthers ? "; --allow-partial restores the others" : ""))));
   }
 
