@@ -1,6 +1,7 @@
 package io.quorate.simulator.server;
 
 import io.quorate.archive.format.Archive;
+import io.quorate.archive.format.Entry;
 import io.quorate.archive.format.Point;
 import io.quorate.archive.format.Span;
 import io.quorate.archive.format.Stamp;
@@ -12,6 +13,7 @@ import io.quorate.archive.store.Cipher;
 import io.quorate.backup.EtcdBackup;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.KeyValue;
+import io.quorate.kv.RangeSize;
 import io.quorate.simulator.world.Rule;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -139,7 +141,7 @@ final class RestoreChecks implements AutoCloseable {
   }
 
   private void restoreCluster(Selection selection, Instant time) throws IOException {
-    requireAsChosen(selection, new Extraction(selection, false, _ -> {}).writeCluster(file));
+    requireAsChosen(selection, unchecked(selection).writeCluster(file));
     Map<Bytes, List<Bytes>> shared = new TreeMap<>();
     try (EtcdBackup all = EtcdBackup.open(file)) {
       for (EtcdBackup backup : all.keyspaces()) {
@@ -179,15 +181,43 @@ final class RestoreChecks implements AutoCloseable {
   }
 
   private void restore(Selection selection) throws IOException {
-    requireAsChosen(selection, new Extraction(selection, false, _ -> {}).writeKeys(file));
+    requireAsChosen(selection, unchecked(selection).writeKeys(file));
     try (EtcdBackup backup = EtcdBackup.open(file)) {
       var _ = compare(backup, selection.keyspaces().getFirst());
     }
   }
 
+  /// Without the sizes that the cluster has given, so that a wrong result reaches the model.
+  private static Extraction unchecked(Selection selection) {
+    List<Selection.State> states = new ArrayList<>();
+    for (Selection.State state : selection.keyspaces()) {
+      Entry own = state.entry();
+      Entry bare =
+          new Entry(
+              own.name(),
+              own.group(),
+              own.listedAt(),
+              own.chain(),
+              own.leases(),
+              own.epoch(),
+              own.span(),
+              Optional.empty());
+      states.add(new Selection.State(bare, state.stamp(), state.revision()));
+    }
+    return new Extraction(
+        new Selection(
+            selection.timeline(),
+            selection.point(),
+            states,
+            selection.warnings(),
+            selection.reached()),
+        false,
+        _ -> {});
+  }
+
   /// An older base must not hide that the retention has deleted too much.
   private static void requireAsChosen(Selection chosen, Selection written) {
-    READABLE.require(written.equals(chosen), "%s", written.warnings());
+    READABLE.require(written.warnings().equals(chosen.warnings()), "%s", written.warnings());
   }
 
   /// Without its newest base, a keyspace comes from an older one, or from its last good point.
@@ -283,6 +313,15 @@ final class RestoreChecks implements AutoCloseable {
           state.revision(),
           keys.values().stream().map(key -> key.key() + "@" + key.modRevision()).toList());
     }
+    RangeSize size =
+        new RangeSize(
+            keys.size(), keys.values().stream().mapToLong(key -> key.value().length()).sum());
+    EQUAL.require(
+        state.isBetweenPoints()
+            || (state.entry().size().equals(Optional.of(size)) && backup.keys() == keys.size()),
+        "%s is restored with %s",
+        state,
+        size);
     return keys;
   }
 
