@@ -1,6 +1,7 @@
 package io.quorate.archive.read;
 
 import io.quorate.archive.format.Base;
+import io.quorate.archive.store.ArchiveException;
 import io.quorate.backup.EtcdBackup;
 import io.quorate.kv.RangeSize;
 import java.io.IOException;
