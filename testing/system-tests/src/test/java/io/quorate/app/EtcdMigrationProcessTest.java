@@ -17,6 +17,7 @@ import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testsupport.Programs;
 import io.quorate.testsupport.SystemTest;
+import io.quorate.testsupport.Young;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Moves from an etcd with users to a server in this process, and back.
 @SystemTest
+@Young("a migration with the same revisions needs an unused target")
 class EtcdMigrationProcessTest {
   private static final Path ETCD = Path.of("/usr/bin/etcd");
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
