@@ -101,9 +101,11 @@ public final class Readiness {
             "its share of the keyspaces that lack a replica (%d)".formatted(lacking.size()));
   }
 
+  /// A move that only adds a replica names its target before that has any data.
   private boolean lacksReplica(Placement placement, long votingMembers) {
     return !placement.isEverywhere()
         && (placement.members().size() < Math.min(placement.replicas(), votingMembers)
+            || (placement.isMoving() && placement.leaving().isEmpty())
             || Stream.concat(placement.members().stream(), placement.leaving().stream())
                 .anyMatch(member -> state.hasRemoved(member.value())));
   }

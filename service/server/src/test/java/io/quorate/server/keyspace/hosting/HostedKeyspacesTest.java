@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -193,6 +194,41 @@ class HostedKeyspacesTest {
       keyspace.keys().replica().apply(1, KvCodec.encode(new Command.GrantLease(1, 5)));
       keyspace.requestVisit(); // as after a command from the log
       assertThat(supportsLeases(keyspaces)).isTrue();
+    }
+  }
+
+  @Test
+  @Timeout(60)
+  void a_member_is_not_ready_while_a_missing_replica_is_being_added() {
+    try (LiveNode node = LiveNode.found(LoneNode.settings(folder))) {
+      ClusterState state = new ClusterState();
+      HostedKeyspaces keyspaces = hostedBy(node, state);
+      Member self = Member.added(SELF.value(), List.of("http://a:1"), false);
+      state.apply(1, new MemberCommand.FoundCluster(List.of(self)).encode());
+      state.apply(2, new MemberCommand.Publish(self.id(), "a", List.of()).encode());
+      List<NodeId> other = List.of(new NodeId(2));
+      Placement growing = Placement.of(2, other).movedTo(List.of(SELF, other.getFirst()), other);
+      state.apply(
+          3,
+          new KeyspaceCommand.Create(
+                  "orders",
+                  Configuration.of(other),
+                  EngineName.RAFT,
+                  Quota.of(0),
+                  1,
+                  false,
+                  KeyspaceLimits.NONE,
+                  growing)
+              .encode());
+      keyspaces.reconcile();
+      node.start();
+
+      String missing;
+      do {
+        LockSupport.parkNanos(1_000_000);
+        missing = keyspaces.readiness().missingData().orElse("");
+      } while (missing.contains("(group "));
+      assertThat(missing).contains("lack a replica (1)");
     }
   }
 
