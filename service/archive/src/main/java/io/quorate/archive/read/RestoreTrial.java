@@ -1,7 +1,6 @@
 package io.quorate.archive.read;
 
 import io.quorate.archive.format.Base;
-import io.quorate.archive.store.ArchiveException;
 import io.quorate.backup.EtcdBackup;
 import io.quorate.kv.RangeSize;
 import java.io.IOException;
@@ -12,7 +11,7 @@ import java.util.LongSummaryStatistics;
 import java.util.TreeMap;
 
 /// Restores states of keyspaces, and compares the results with what the cluster has said. Each
-/// method throws an [ArchiveException] if they differ.
+/// method throws an [io.quorate.archive.store.ArchiveException] if they differ.
 ///
 /// @param scratch a folder with room for a keyspace and its changes
 record RestoreTrial(Coverage coverage, Replay replay, Path scratch) {

@@ -1,6 +1,5 @@
 package io.quorate.simulator.world;
 
-import io.quorate.bytes.system.Age;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.EngineOptions;
 import io.quorate.protocol.multipaxos.Quorums;
@@ -21,7 +20,8 @@ import java.util.concurrent.Executor;
 /// @param leaseDriftPerMille the clock drift that read leases allow for; 0 disables leases
 /// @param quiesces whether idle groups quiesce
 /// @param upgrade when the cluster version rises
-/// @param ageSeed gives the [Age] at which the cluster begins; 0 for a new cluster
+/// @param ageSeed gives the [io.quorate.bytes.system.Age] at which the cluster begins; 0 for a new
+///   cluster
 public record Settings(
     EngineName engine,
     Quorums quorums,
@@ -137,7 +137,7 @@ public record Settings(
         engine, quorums, times, sizes, leaseDriftPerMille, quiesces, other, ageSeed);
   }
 
-  /// A copy whose cluster begins at the [Age] of this seed.
+  /// A copy whose cluster begins at the [io.quorate.bytes.system.Age] of this seed.
   public Settings withAgeOf(long seed) {
     return new Settings(engine, quorums, times, sizes, leaseDriftPerMille, quiesces, upgrade, seed);
   }
