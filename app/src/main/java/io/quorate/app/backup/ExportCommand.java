@@ -6,7 +6,7 @@ import io.quorate.backup.ZooKeeperDirectory.Exported;
 import io.quorate.cli.OutputFlags;
 import io.quorate.cli.Subcommand;
 import io.quorate.cli.keyspace.RestoreSource;
-import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.cluster.KeyspaceEntry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -65,7 +65,8 @@ public final class ExportCommand extends Subcommand {
       tree.doubt().ifPresent(doubt -> err().println("warning: " + doubt));
       Exported exported = ZooKeeperDirectory.write(tree, folder);
       RestoreSource source =
-          RestoreSource.of(file, tree.origin(), tree.revision(), tree.keys(), Keyspaces.OF_TREES);
+          RestoreSource.of(
+              file, tree.origin(), tree.revision(), tree.keys(), KeyspaceEntry.OF_TREES);
       output.print(
           new Report(
               folder.toString(),
@@ -87,7 +88,7 @@ public final class ExportCommand extends Subcommand {
 
   private static EtcdBackup treeIn(EtcdBackup backup) throws IOException {
     return backup.furtherKeyspaces().entrySet().stream()
-        .filter(each -> each.getKey().name().equals(Keyspaces.OF_TREES))
+        .filter(each -> each.getKey().name().equals(KeyspaceEntry.OF_TREES))
         .map(Map.Entry::getValue)
         .findFirst()
         .orElse(backup);

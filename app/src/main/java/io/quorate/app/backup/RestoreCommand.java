@@ -11,10 +11,10 @@ import io.quorate.cli.keyspace.RestoreSource;
 import io.quorate.kv.state.LeaseHold;
 import io.quorate.server.backup.LaterChanges;
 import io.quorate.server.backup.Restore;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.etcd.LogReplay;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.ServerOptions;
-import io.quorate.server.keyspace.Keyspaces;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -242,7 +242,7 @@ public final class RestoreCommand extends Subcommand {
   private void requireFilesOfSources() {
     for (String name : sources.keySet()) {
       boolean hasFile =
-          name.equals(Keyspaces.DEFAULT)
+          name.equals(KeyspaceEntry.DEFAULT)
               ? file != null && !EtcdDirectory.contains(file)
               : keyspaces.containsKey(name);
       if (!hasFile) {

@@ -3,7 +3,7 @@ package io.quorate.app.backup;
 import io.quorate.backup.EtcdBackup;
 import io.quorate.cli.keyspace.RestoreSource;
 import io.quorate.server.backup.SavedKeyspaces;
-import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.cluster.KeyspaceEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,8 +23,8 @@ record RestoredFiles(Optional<EtcdBackup> main, Map<String, EtcdBackup> others) 
   /// @param sources the values of `--from`: names in the files, by names in the new cluster
   /// @throws IOException if a file holds another keyspace than expected
   void requireSources(Map<String, String> sources) throws IOException {
-    if (main.isPresent() && sources.containsKey(Keyspaces.DEFAULT)) {
-      require(main.get(), Keyspaces.DEFAULT, sources);
+    if (main.isPresent() && sources.containsKey(KeyspaceEntry.DEFAULT)) {
+      require(main.get(), KeyspaceEntry.DEFAULT, sources);
     }
     for (Map.Entry<String, EtcdBackup> each : others.entrySet()) {
       if (each.getValue().furtherKeyspaces().isEmpty()) { // or else the restore refuses it
@@ -73,7 +73,7 @@ record RestoredFiles(Optional<EtcdBackup> main, Map<String, EtcdBackup> others) 
   private Map<String, EtcdBackup> byKeyspace() throws IOException {
     Map<String, EtcdBackup> all = new LinkedHashMap<>();
     if (main.isPresent()) {
-      all.put(Keyspaces.DEFAULT, main.get());
+      all.put(KeyspaceEntry.DEFAULT, main.get());
       main.get().furtherKeyspaces().forEach((keyspace, saved) -> all.put(keyspace.name(), saved));
     }
     all.putAll(others);

@@ -5,7 +5,7 @@ import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.client.Keyspace;
 import io.quorate.server.backup.DirectoryBackup;
-import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.wal.ReadOnlyDirectory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -126,7 +126,7 @@ final class SaveCommand extends BackupWriting {
   }
 
   private void saveFrom(Path source, Path file) throws IOException {
-    String name = Objects.requireNonNullElse(keyspace, Keyspaces.DEFAULT);
+    String name = Objects.requireNonNullElse(keyspace, KeyspaceEntry.DEFAULT);
     DirectoryBackup.Result result = DirectoryBackup.write(source, name, allowsDamage, file);
     err()
         .printf(

@@ -51,7 +51,7 @@ public interface GroupHost {
   boolean hasDropped(long group);
 
   /// See [io.quorate.runtime.node.Node#firstDropped].
-  OptionalLong firstDropped();
+  OptionalLong firstDropped(long above);
 
   /// See [io.quorate.runtime.peer.KnownPeers#locate].
   void locate(NodeId node, List<HostPort> addresses);

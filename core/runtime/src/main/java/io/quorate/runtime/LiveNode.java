@@ -381,8 +381,8 @@ public final class LiveNode implements GroupHost, AutoCloseable {
 
   @Override
   @API(status = INTERNAL)
-  public OptionalLong firstDropped() {
-    return loop.call(node::firstDropped);
+  public OptionalLong firstDropped(long above) {
+    return loop.call(() -> node.firstDropped(above));
   }
 
   /// Makes this node an acceptor of a group of write-once registers, with all nodes of the cluster;

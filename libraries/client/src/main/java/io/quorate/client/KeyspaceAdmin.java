@@ -10,6 +10,7 @@ import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.DropKeyspaceRequest;
 import io.quorate.api.keyspace.ForceRemovalRequest;
 import io.quorate.api.keyspace.ForceRemovalResponse;
+import io.quorate.api.keyspace.KeyspaceInfo;
 import io.quorate.api.keyspace.KeyspacePlacement;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.ListBindingsRequest;
@@ -18,6 +19,7 @@ import io.quorate.api.keyspace.PlacementRequest;
 import java.util.List;
 import java.util.Optional;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /// Manages the limits, replicas and users of keyspaces; see [EtcdClient#keyspaceAdmin]. Each method
 /// throws an [EtcdException] if the node does not answer, or with an error. Thread-safe.
@@ -31,35 +33,45 @@ public final class KeyspaceAdmin {
 
   /// Creates a keyspace with the engine that the servers were started with.
   public KeyspaceDetails create(String name, KeyspaceOptions options) {
-    return submitCreation(options.createRequest(name), options);
+    return KeyspaceDetails.of(createInfo(name, null, options));
   }
 
   /// Creates a keyspace. It can be used through this node when this returns.
   public KeyspaceDetails create(String name, KeyspaceEngine engine, KeyspaceOptions options) {
-    return submitCreation(options.createRequest(name).setEngine(engine.message()), options);
+    return KeyspaceDetails.of(createInfo(name, engine, options));
   }
 
-  private KeyspaceDetails submitCreation(
-      CreateKeyspaceRequest.Builder request, KeyspaceOptions options) {
+  /// As [#create], with every setting in the result.
+  @API(status = API.Status.INTERNAL)
+  public KeyspaceInfo createInfo(
+      String name, @Nullable KeyspaceEngine engine, KeyspaceOptions options) {
+    CreateKeyspaceRequest.Builder request = options.createRequest(name);
+    if (engine != null) {
+      request.setEngine(engine.message());
+    }
     if (options.hasLimitsOrReplicas()) {
       // A server of release 0.4 would ignore the options. This empty change fails in its cluster.
       var unused = configurePlacement(PlacementOptions.NONE);
     }
     return calls.await(
         calls.change(
-            KeyspacesGrpc.getCreateMethod(),
-            request.build(),
-            response -> KeyspaceDetails.of(response.getKeyspace())));
+            KeyspacesGrpc.getCreateMethod(), request.build(), response -> response.getKeyspace()));
   }
 
-  /// Changes a keyspace other than `default`. If the number of replicas changes, they move after
-  /// this returns.
+  /// Changes a keyspace; `default` from cluster version 0.7 on. If the number of replicas changes,
+  /// they move after this returns.
   public KeyspaceDetails update(String name, KeyspaceOptions options) {
+    return KeyspaceDetails.of(updateInfo(name, options));
+  }
+
+  /// As [#update], with every setting in the result.
+  @API(status = API.Status.INTERNAL)
+  public KeyspaceInfo updateInfo(String name, KeyspaceOptions options) {
     return calls.await(
         calls.change(
             KeyspacesGrpc.getUpdateMethod(),
             options.updateRequest(name),
-            response -> KeyspaceDetails.of(response.getKeyspace())));
+            response -> response.getKeyspace()));
   }
 
   /// As [EtcdClient#dropKeyspace], but also if the keyspace has no majority. Transactions that are
@@ -94,11 +106,17 @@ public final class KeyspaceAdmin {
 
   /// All keyspaces, by name; the default one comes first.
   public List<KeyspaceDetails> list() {
+    return listInfos().stream().map(KeyspaceDetails::of).toList();
+  }
+
+  /// As [#list], with every setting in the result.
+  @API(status = API.Status.INTERNAL)
+  public List<KeyspaceInfo> listInfos() {
     return calls.await(
         calls.read(
             KeyspacesGrpc.getListMethod(),
             ListKeyspacesRequest.getDefaultInstance(),
-            response -> response.getKeyspacesList().stream().map(KeyspaceDetails::of).toList()));
+            response -> response.getKeyspacesList()));
   }
 
   /// Confines an existing user to an existing keyspace. Its calls then use that keyspace, where it

@@ -24,7 +24,9 @@ public enum KeyspaceEngine {
     };
   }
 
-  static KeyspaceEngine of(Engine message) {
+  /// The engine in a response.
+  @API(status = API.Status.INTERNAL)
+  public static KeyspaceEngine of(Engine message) {
     return message == Engine.MULTI_PAXOS ? MULTI_PAXOS : RAFT;
   }
 }

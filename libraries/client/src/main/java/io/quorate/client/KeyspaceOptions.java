@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import static org.apiguardian.api.API.Status.STABLE;
 
+import com.google.protobuf.Message;
 import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.Retention;
 import io.quorate.api.keyspace.UpdateKeyspaceRequest;
@@ -16,13 +17,15 @@ public final class KeyspaceOptions {
   public static final KeyspaceOptions NONE =
       new KeyspaceOptions(UpdateKeyspaceRequest.getDefaultInstance());
 
+  /// The fields of this message, apart from the name, declare the settings.
   private final UpdateKeyspaceRequest message;
 
   private KeyspaceOptions(UpdateKeyspaceRequest message) {
     this.message = message;
   }
 
-  /// @param bytes 0 for 2 GiB, less for no limit
+  /// @param bytes 0 for 2 GiB, or in `default` for what the flags of the servers say; less for no
+  ///   limit
   public KeyspaceOptions withQuotaBytes(long bytes) {
     return new KeyspaceOptions(message.toBuilder().setQuotaBytes(bytes).build());
   }
@@ -73,13 +76,32 @@ public final class KeyspaceOptions {
   }
 
   CreateKeyspaceRequest.Builder createRequest(String name) {
-    CreateKeyspaceRequest.Builder request =
-        CreateKeyspaceRequest.newBuilder()
-            .setName(name)
-            .setQuotaBytes(message.getQuotaBytes())
-            .setRetention(message.getRetention())
-            .setRequestsPerSecond(message.getRequestsPerSecond())
-            .setBytesPerSecond(message.getBytesPerSecond());
-    return message.hasReplicas() ? request.setReplicas(message.getReplicas()) : request;
+    return copy(message, CreateKeyspaceRequest.newBuilder().setName(name));
+  }
+
+  /// The settings that a request or a description of a keyspace has.
+  @API(status = API.Status.INTERNAL)
+  public static KeyspaceOptions in(Message source) {
+    return new KeyspaceOptions(copy(source, UpdateKeyspaceRequest.newBuilder()).build());
+  }
+
+  /// Sets the fields of a request or description that these options name.
+  @API(status = API.Status.INTERNAL)
+  public <B extends Message.Builder> B copyTo(B target) {
+    return copy(message, target);
+  }
+
+  /// A setting has the same name in all messages.
+  private static <B extends Message.Builder> B copy(Message source, B target) {
+    source
+        .getAllFields()
+        .forEach((field, value) -> {
+          String name = field.getName();
+          if (!name.equals("name")
+              && UpdateKeyspaceRequest.getDescriptor().findFieldByName(name) != null) {
+            target.setField(target.getDescriptorForType().findFieldByName(name), value);
+          }
+        });
+    return target;
   }
 }

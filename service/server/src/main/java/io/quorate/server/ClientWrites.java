@@ -8,7 +8,10 @@ import io.quorate.kv.state.Cleanup;
 import io.quorate.runtime.recovery.WriteFilter;
 import io.quorate.runtime.session.Sessions;
 import io.quorate.server.cluster.AlarmCommand;
+import io.quorate.server.cluster.ArchiveCommand;
+import io.quorate.server.cluster.AuthCommand;
 import io.quorate.server.cluster.ClusterCommand;
+import io.quorate.server.cluster.KeyspaceCommand;
 import io.quorate.server.cluster.MemberCommand;
 import io.quorate.server.cluster.PlacementCommand;
 import io.quorate.server.cluster.TimelineCommand;
@@ -38,11 +41,31 @@ final class ClientWrites implements WriteFilter {
   }
 
   private static boolean isWrite(ClusterCommand command) {
-    return !(command instanceof MemberCommand.FoundCluster
-        || command instanceof MemberCommand.Publish
-        || command instanceof PlacementCommand.SetZone
-        || command instanceof TimelineCommand
-        || command instanceof AlarmCommand);
+    return switch (command) {
+      case MemberCommand.FoundCluster _,
+          MemberCommand.Publish _,
+          PlacementCommand.SetZone _,
+          PlacementCommand.SetVoters _,
+          KeyspaceCommand.Move _,
+          KeyspaceCommand.Settle _,
+          TimelineCommand _,
+          AlarmCommand _,
+          ArchiveCommand.Report _ ->
+          false;
+      case MemberCommand.Change _,
+          MemberCommand.BeginRejoin _,
+          MemberCommand.Readmit _,
+          PlacementCommand.Configure _,
+          PlacementCommand.SetDraining _,
+          KeyspaceCommand.Create _,
+          KeyspaceCommand.Update _,
+          KeyspaceCommand.Drop _,
+          KeyspaceCommand.BeginRestore _,
+          KeyspaceCommand.EndRestore _,
+          AuthCommand _,
+          ArchiveCommand.Forget _ ->
+          true;
+    };
   }
 
   private static boolean isWrite(Command command) {
@@ -54,7 +77,17 @@ final class ClientWrites implements WriteFilter {
           Command.Compact _ ->
           false;
       case Command.EndTreeSession end -> end.takeover() == 0;
-      default -> !Cleanup.onlyMakesRevision(command);
+      case Command.Txn _, Command.AttachTreeSession _ -> !Cleanup.onlyMakesRevision(command);
+      case Command.Put _,
+          Command.DeleteRange _,
+          Command.Commit _,
+          Command.Prepare _,
+          Command.Finish _,
+          Command.RestoreKeys _,
+          Command.GrantLease _,
+          Command.RevokeLease _,
+          Command.ChangeTree _ ->
+          true;
     };
   }
 }

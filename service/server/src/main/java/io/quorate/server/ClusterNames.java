@@ -5,7 +5,6 @@ import io.quorate.runtime.event.EventNames;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Member;
-import io.quorate.server.keyspace.status.GroupNames;
 import java.util.Map;
 import java.util.Optional;
 
@@ -15,12 +14,7 @@ import java.util.Optional;
 record ClusterNames(ClusterState state, Map<String, Long> founders) implements EventNames {
   @Override
   public Optional<String> group(long group) {
-    return GroupNames.of(
-        group,
-        state.catalogue().entries().stream()
-            .filter(entry -> entry.group() == group)
-            .map(KeyspaceEntry::name)
-            .findFirst());
+    return state.catalogue().ofGroup(group).map(KeyspaceEntry::title);
   }
 
   @Override

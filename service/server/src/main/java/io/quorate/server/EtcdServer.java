@@ -40,7 +40,7 @@ import io.quorate.server.http.Page;
 import io.quorate.server.join.AutoStart;
 import io.quorate.server.join.JoinService;
 import io.quorate.server.join.JoinTransport;
-import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.hosting.DefaultKeyspace;
 import io.quorate.server.keyspace.request.KeyspaceRequests;
 import io.quorate.server.metrics.CallCounts;
 import io.quorate.server.metrics.DelayMetrics;
@@ -500,11 +500,11 @@ public final class EtcdServer implements AutoCloseable {
   }
 
   private List<Page> monitoringPages(List<MetricSource> more) {
-    Keyspace keyspace = core.keyspace();
+    DefaultKeyspace keyspace = core.keyspace();
     HealthPages health =
         new HealthPages(
             new HealthSource(
-                core::knowsLeader,
+                keyspace::knowsLeader,
                 core.membership()::isLearner,
                 core.keyspaces().readiness()::missingVotes,
                 core.keyspaces().readiness()::missingData,
@@ -513,7 +513,7 @@ public final class EtcdServer implements AutoCloseable {
                     core.hasTenants()
                         ? alarms.hasCorruptClusterState()
                         : alarms.names().contains("CORRUPT"),
-                keyspace.requests()::probe,
+                keyspace::probe,
                 (consistency, failure) ->
                     KeyspaceRequests.probe(core.cluster(), consistency, failure)));
     List<MetricSource> sources = new ArrayList<>(more);

@@ -7,7 +7,6 @@ import io.quorate.runtime.Consistency;
 import io.quorate.runtime.NodeHandle;
 import io.quorate.runtime.Outcome;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.store.KvGroup;
 import io.quorate.transaction.Participant;
@@ -131,7 +130,11 @@ final class HistoryReplacement {
 
   private void endTreeSessions() {
     boolean canSkip = hosted.timeline().isSupported();
-    Optional<KvGroup> tree = hosted.find(Keyspaces.OF_TREES).map(Keyspace::keys);
+    Optional<KvGroup> tree =
+        hosted.all().stream()
+            .filter(each -> each.entry().servesZooKeeper())
+            .findFirst()
+            .map(Keyspace::keys);
     if (haveTreeSessionsEnded || tree.isEmpty() || (canSkip && addedRevisions > 0)) {
       replaceNext();
       return;

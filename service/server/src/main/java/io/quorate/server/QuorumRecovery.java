@@ -43,6 +43,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Makes a stopped server the only member of its cluster, for the case that a majority of the
 /// members is permanently lost. Nothing is changed before [#execute].
@@ -123,8 +124,7 @@ public final class QuorumRecovery implements AutoCloseable {
 
   private SortedMap<Long, String> names() {
     SortedMap<Long, String> names = new TreeMap<>();
-    names.put(Keyspaces.CLUSTER_GROUP, "cluster state");
-    names.put(Keyspaces.DEFAULT_GROUP, nameOf(Keyspaces.DEFAULT));
+    names.put(Keyspaces.CLUSTER_GROUP, Catalogue.CLUSTER_STATE.title());
     state.catalogue().entries().forEach(entry -> names.put(entry.group(), nameOf(entry.name())));
     return names;
   }
@@ -153,10 +153,14 @@ public final class QuorumRecovery implements AutoCloseable {
   }
 
   /// Those of [#placed] of which this server has no replica, or one that has received nothing yet.
+  /// A restored default keyspace counts, too: it has data, and must not open without them.
   private List<KeyspaceEntry> elsewhere() {
     SortedMap<Long, GroupExtent> stored = node.groups();
     stored.values().removeIf(extent -> extent.members().equals(Configuration.UNKNOWN));
-    return placed().stream()
+    return Stream.concat(
+            state.catalogue().entries().stream()
+                .filter(entry -> entry.isDefault() && !entry.isInitial()),
+            placed().stream())
         .filter(entry -> !entry.placement().isHeldBy(self()) || !stored.containsKey(entry.group()))
         .toList();
   }
@@ -174,6 +178,8 @@ public final class QuorumRecovery implements AutoCloseable {
     }
     SortedMap<Long, GroupExtent> groups = node.groups();
     placed().forEach(entry -> groups.remove(entry.group()));
+    elsewhere().forEach(entry -> groups.remove(entry.group()));
+    groups.keySet().removeIf(state.catalogue()::hasDropped);
     return groups.values().stream().allMatch(extent -> extent.members().isVoter(self()));
   }
 
@@ -248,7 +254,7 @@ public final class QuorumRecovery implements AutoCloseable {
     lines.add(
         "Entries that only the lost members had are lost, even if they were acknowledged. Entries"
             + " above that may not be committed yet become committed.");
-    if (state.keyspaceNames().contains(Keyspaces.OF_TREES)) {
+    if (state.catalogue().entries().stream().anyMatch(KeyspaceEntry::servesZooKeeper)) {
       lines.add(
           "ZooKeeper's sessions expire. Locks in lost entries are free at once: start this server only when their holders have stopped or timed out.");
     }
@@ -322,7 +328,7 @@ public final class QuorumRecovery implements AutoCloseable {
   public List<Interrupted> transactions() throws IOException {
     transactions = new InterruptedTransactions();
     SortedMap<Long, String> keyspaces = new TreeMap<>();
-    keyspaces.put(Keyspaces.DEFAULT_GROUP, Keyspaces.DEFAULT);
+
     state.catalogue().entries().forEach(entry -> keyspaces.put(entry.group(), entry.name()));
     keyspaces.keySet().retainAll(node.groups().keySet());
     elsewhere().forEach(entry -> keyspaces.remove(entry.group()));
@@ -377,7 +383,7 @@ public final class QuorumRecovery implements AutoCloseable {
     commands.put(Keyspaces.DECISIONS_GROUP, transactions.fences());
     SortedMap<Long, EngineName> missing = new TreeMap<>();
     missingGroups().keySet().stream()
-        .filter(group -> group <= Catalogue.EMPTY.lastGroup())
+        .filter(Catalogue::isInitial)
         .forEach(group -> missing.put(group, node.engine(Keyspaces.CLUSTER_GROUP)));
     node.makeOnlyMember(commands, missing);
   }
@@ -427,16 +433,16 @@ public final class QuorumRecovery implements AutoCloseable {
       var anew =
           new KeyspaceCommand.Create(
               entry.name(),
+              entry.kind(),
               self,
               entry.engine(),
-              entry.quota(),
+              entry.settings(),
               Integer.MAX_VALUE,
               false,
-              entry.limits(),
               Placement.of(replicas, holders));
       if (elsewhere.contains(entry) || (missing.containsKey(group) && entry.isRestoring())) {
         commands.add(new KeyspaceCommand.BeginRestore(group, anew));
-      } else if (missing.containsKey(group)) {
+      } else if (missing.containsKey(group) && !entry.isInitial()) {
         commands.add(new KeyspaceCommand.Drop(entry.name(), OptionalLong.of(group)));
         commands.add(anew);
       } else if (placed.contains(entry)) {

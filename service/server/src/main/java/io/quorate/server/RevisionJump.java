@@ -6,9 +6,9 @@ import io.quorate.kv.state.KvStore;
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.server.cluster.ClusterCommand;
 import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.TimelineCommand;
 import io.quorate.server.cluster.UsedRevisions;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.store.KvGroup;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,9 +82,10 @@ final class RevisionJump {
     if (added > 0) {
       replicas.forEach((group, replica) ->
           commands.add(new TimelineCommand.Report(group, target(replica, added))));
-      if (!replicas.containsKey(Keyspaces.DEFAULT_GROUP)) {
-        Replica empty = new Replica(Keyspaces.DEFAULT, 1, false, List.of());
-        commands.add(new TimelineCommand.SetFloor(Keyspaces.DEFAULT_GROUP, target(empty, added)));
+      KeyspaceEntry first = state.catalogue().entries().getFirst();
+      if (first.isInitial() && !replicas.containsKey(first.group())) {
+        Replica empty = new Replica(first.name(), 1, false, List.of());
+        commands.add(new TimelineCommand.SetFloor(first.group(), target(empty, added)));
       }
     }
     return commands;

@@ -66,12 +66,12 @@ import io.quorate.server.keyspace.KeyspaceSet;
 import io.quorate.server.keyspace.KeyspaceVisits;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.AddressedKeyspaces;
+import io.quorate.server.keyspace.hosting.DefaultKeyspace;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.keyspace.request.SessionIds;
 import io.quorate.server.keyspace.space.KeyspaceSize;
 import io.quorate.server.keyspace.status.GroupHealthSummary;
 import io.quorate.server.keyspace.status.GroupMetrics;
-import io.quorate.server.keyspace.status.ReplicaMetrics;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText.Kind;
 import io.quorate.server.peer.MemberCalls;
@@ -136,7 +136,7 @@ public final class ServerCore {
   private final ClusterState state;
   private final Group<ClusterState, ClusterAnswer> cluster;
   private final MemberCalls memberCalls;
-  private final Keyspace keyspace;
+  private final DefaultKeyspace keyspace;
   private final HostedKeyspaces keyspaces;
   private final KeyspaceRoutes routes;
   private final Admission admission;
@@ -160,7 +160,7 @@ public final class ServerCore {
   private final Inspection inspection;
   private final TransactionRecovery recovery;
   private final KeyspaceBackup backup;
-  private Catalogue seenCatalogue = Catalogue.EMPTY;
+  private Catalogue seenCatalogue = Catalogue.INITIAL;
 
   /// Hosts the groups that every server has. Must be called before the node starts.
   ///
@@ -193,16 +193,11 @@ public final class ServerCore {
         MemberCalls.over(
             cluster, scheduler, options.timing().electionTimeout(), accounts.of(Share.CLIENTS));
     KeyspaceMemory memory = new KeyspaceMemory(accounts, files);
-    KeyspaceEntry defaultEntry =
-        new KeyspaceEntry(
-            Keyspaces.DEFAULT,
-            Keyspaces.DEFAULT_GROUP,
-            founders,
-            options.engine(),
-            Quota.of(options.quotaBytes()));
+    var defaults =
+        new KeyspaceEntry.Defaults(founders, options.engine(), Quota.of(options.quotaBytes()));
     this.keyspaces =
         new HostedKeyspaces(
-            node, clusterId, state, cluster, defaultEntry, memory, scheduler, this::chooseFounders);
+            node, clusterId, state, cluster, defaults, memory, scheduler, this::chooseFounders);
     this.routes = new KeyspaceRoutes(state, keyspaces, memberCalls);
     this.removedReplicas = new RemovedReplicas(routes, streams);
     this.requestTimeout = requestTimeout;
@@ -212,7 +207,7 @@ public final class ServerCore {
     this.admission =
         new Admission(options.keyspaceWindow(), accounts.of(Share.COMMANDS), scheduler::nanoTime);
     admission.reconcile(state.catalogue(), keyspaces.all());
-    this.keyspace = keyspaces.find(Keyspaces.DEFAULT).orElseThrow();
+    this.keyspace = new DefaultKeyspace(keyspaces, cluster, options.timing().electionTimeout());
     this.audit =
         new AuditLog(
             options.log().audit().map(AuditOptions::topics).orElse(Set.of()),
@@ -268,14 +263,9 @@ public final class ServerCore {
         new PlacementRounds(
             state, cluster, poll, leaders, scheduler, options.timing().electionTimeout(), names);
     boolean isFounder = !founders.equals(Configuration.UNKNOWN);
-    Group<?, ?> ofDefault = keyspaces.find(Keyspaces.DEFAULT).orElseThrow().keys().group();
     this.users =
         new AuthStore(
-            state,
-            cluster,
-            scheduler,
-            withoutLeaderMax(),
-            () -> isFounder && ofDefault.status().engine().lastIndex() == 0);
+            state, cluster, scheduler, withoutLeaderMax(), () -> isFounder && keyspace.isUnused());
     TransactionOptions bounds =
         TransactionOptions.DEFAULT.withSizes(
             TransactionOptions.DEFAULT.participantsMax(),
@@ -345,7 +335,7 @@ public final class ServerCore {
   public JoinService joinService(JoinService.Dialer dialer) {
     return new JoinService(
         options,
-        keyspace.header().getClusterId(),
+        keyspaces.header().getClusterId(),
         state,
         cluster,
         node::clusterVersion,
@@ -368,8 +358,12 @@ public final class ServerCore {
     removedReplicas.reconcile();
     admission.reconcile(state.catalogue(), keyspaces.all());
     keyspaces.maintain(options.autoCompaction());
-    keyspace.size().confirmRefusals();
-    alarmRaiser.reconcile(keyspace.problems());
+    keyspaces
+        .findDefault()
+        .ifPresent(found -> {
+          found.size().confirmRefusals();
+          alarmRaiser.reconcile(found.problems());
+        });
     membership.reconcile();
     planning.reconcile(node.clusterVersion());
     leaders.reconcile(node.now(), ClusterState.supportsPlacement(node.clusterVersion()));
@@ -501,11 +495,10 @@ public final class ServerCore {
             accounts);
     SessionIds sessionIds = keyspaces.sessionIds();
     Keyspaces served = routes.serving(new AddressedKeyspaces(keyspaces, options));
-    KeyspaceSelector selector = new KeyspaceSelector(served, sessionIds);
+    KeyspaceSelector selector = new KeyspaceSelector(served, sessionIds, keyspaces.header());
     AccessGuard access = new AccessGuard(users, served, commands, workers.answers());
     EtcdServices etcd =
         EtcdServices.of(
-            keyspace,
             keyspaces,
             selector,
             membership,
@@ -529,7 +522,11 @@ public final class ServerCore {
     methods.addAll(new FindingService(health, workers.monitoring()).methods());
     methods.addAll(
         new ArchiveService(
-                keyspace.header().getClusterId(), state, cluster, wallClock(), workers.monitoring())
+                keyspaces.header().getClusterId(),
+                state,
+                cluster,
+                wallClock(),
+                workers.monitoring())
             .methods());
     methods.addAll(new ReplicaReads(selector, state, scheduler, workers.longReads()).methods());
     methods.addAll(new RemovalService(keyspaces, state, membership).methods());
@@ -551,7 +548,7 @@ public final class ServerCore {
         new KeyspaceProbe(KeyspaceProbe.method(selector, alarms), identities, steps.internal());
     Api api = new Api(List.copyOf(methods), identities, steps.ofClient());
     methods.addAll(List.of(probe.method(), RemoteLeaseCheck.METHOD)); // for members only
-    ReplicaHint hint = new ReplicaHint(routes, keyspace.header().getClusterId());
+    ReplicaHint hint = new ReplicaHint(routes, keyspaces.header().getClusterId());
     return new ClientServices(
         api,
         new GrpcTransport(api, hint::addTo, limits.requestBytesMax()),
@@ -587,7 +584,8 @@ public final class ServerCore {
   private CallSteps steps(Forwarder forwarder, AccessGuard access, Alarms alarms) {
     return CallSteps.of(
         new CallSteps.Parts(
-            name -> !routes.isLocal(name) || knowsLeader(ofName(name)),
+            name ->
+                !routes.isLocal(name) || ofName(name).filter(ServerCore::knowsLeader).isPresent(),
             name -> !hasBeenWithoutLeader(name),
             () -> options.initialContent().enablesAuth() && !requiresUsers() && state.isNew(),
             audit,
@@ -625,17 +623,15 @@ public final class ServerCore {
     return state.auth().enabled();
   }
 
-  boolean knowsLeader() {
-    return knowsLeader(keyspace);
-  }
-
   private static boolean knowsLeader(Keyspace keyspace) {
     return keyspace.status().engine().leader().isPresent();
   }
 
   /// Whether this server has known no leader of a keyspace for so long that it may be cut off.
   boolean hasBeenWithoutLeader(String name) {
-    return ofName(name).withoutLeaderFor().compareTo(withoutLeaderMax()) >= 0;
+    return ofName(name)
+        .filter(found -> found.withoutLeaderFor().compareTo(withoutLeaderMax()) >= 0)
+        .isPresent();
   }
 
   /// Ends the streams whose clients require a leader, if their keyspace has had none for a while.
@@ -651,8 +647,8 @@ public final class ServerCore {
   }
 
   /// The default keyspace stands for one that this server does not host.
-  private Keyspace ofName(String name) {
-    return keyspaces.find(name).orElse(keyspace);
+  private Optional<Keyspace> ofName(String name) {
+    return keyspaces.find(name).or(keyspaces::findDefault);
   }
 
   GroupHealthSummary summary() {
@@ -661,19 +657,16 @@ public final class ServerCore {
 
   /// Whether there are keyspaces beside those that come with etcd's and ZooKeeper's ports.
   boolean hasTenants() {
-    Map<String, KeyspaceEntry> named = state.catalogue().byName();
-    return named.size() > (named.containsKey(Keyspaces.OF_TREES) ? 1 : 0);
+    return state.catalogue().entries().stream().anyMatch(KeyspaceEntry::isTenant);
   }
 
   /// Whether a keyspace exists, as far as this server knows.
   boolean hasKeyspace(String name) {
-    return name.equals(Keyspaces.DEFAULT) || state.catalogue().byName().containsKey(name);
+    return state.catalogue().byName().containsKey(name);
   }
 
   private long groupOf(String name) {
-    if (name.equals(Keyspaces.DEFAULT)) {
-      return Keyspaces.DEFAULT_GROUP;
-    }
+
     KeyspaceEntry entry = state.catalogue().byName().get(name);
     return entry == null ? RequestActivity.NO_GROUP : entry.group();
   }
@@ -697,13 +690,12 @@ public final class ServerCore {
 
   List<MetricSource> metrics() {
     return List.of(
-        keyspace.etcdMetrics(),
+        keyspace,
         text ->
             text.gauge(
                 "etcd_debugging_auth_revision",
                 state.auth().revision(),
                 "The revision of users and roles."),
-        new ReplicaMetrics(keyspace, options.timing().electionTimeout()),
         new GroupMetrics(this::summary),
         text ->
             text.family(
@@ -731,7 +723,7 @@ public final class ServerCore {
     return audit;
   }
 
-  Keyspace keyspace() {
+  DefaultKeyspace keyspace() {
     return keyspace;
   }
 

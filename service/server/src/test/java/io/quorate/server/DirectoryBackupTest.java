@@ -16,6 +16,7 @@ import io.quorate.memory.Share;
 import io.quorate.runtime.recovery.ReadOnlyNode;
 import io.quorate.runtime.recovery.StoppedNode;
 import io.quorate.server.backup.DirectoryBackup;
+import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.store.KvGroup;
 import io.quorate.store.KvStateMachine;
@@ -92,7 +93,7 @@ class DirectoryBackupTest {
         Map.of(
             orders,
             List.of(prepare(1, "decided"), prepare(2, "written elsewhere"), prepare(3, "open")),
-            Keyspaces.DEFAULT_GROUP,
+            Catalogue.FIRST_KEYSPACE.group(),
             List.of(prepare(2, "other"), KvGroup.encode(new Command.Finish(id(2), true))),
             Keyspaces.DECISIONS_GROUP,
             List.of(takeEpoch, commitFirst)));
@@ -130,7 +131,7 @@ class DirectoryBackupTest {
         .mapToObj(i -> new Command.Put(Bytes.utf8("k%0500d".formatted(i)), Bytes.EMPTY))
         .forEach(put -> commands.add(KvGroup.encode(put)));
     commands.add(KvGroup.encode(new Command.DeleteRange(Bytes.utf8("k"), Bytes.utf8("l"), false)));
-    append(Map.of(Keyspaces.DEFAULT_GROUP, commands));
+    append(Map.of(Catalogue.FIRST_KEYSPACE.group(), commands));
 
     MemoryTable table = MemoryTable.ofHeap(256 << 20).with(Share.PAGES, accountBytes);
     KvStateMachine keys =
@@ -145,7 +146,7 @@ class DirectoryBackupTest {
               }
             });
     try (ReadOnlyNode node = ReadOnlyNode.open(log(0), folder)) {
-      node.replay(Keyspaces.DEFAULT_GROUP, keys.withSessions(), List.of());
+      node.replay(Catalogue.FIRST_KEYSPACE.group(), keys.withSessions(), List.of());
       assertThat(keys.store().snapshot().history()).toIterable().hasSize(16_000);
     }
   }

@@ -11,7 +11,7 @@ import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.protocol.EngineName;
-import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.testsupport.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// A member restarts while the other one is down.
 @Timeout(60)
 class KeyspacesAfterRestartTest {
-  private static final List<String> NAMES = List.of(Keyspaces.DEFAULT, "orders");
+  private static final List<String> NAMES = List.of(KeyspaceEntry.DEFAULT, "orders");
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
 
   @TempDir private Path folder;

@@ -30,12 +30,12 @@ import io.quorate.backup.Origin;
 import io.quorate.client.EtcdClient;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Consistency;
-import io.quorate.server.auth.KeyspaceBinding;
 import io.quorate.server.backup.ClusterSelection;
 import io.quorate.server.backup.KeyspaceUpload;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.PlacementCommand;
 import io.quorate.server.cluster.PlacementSettings;
+import io.quorate.server.cluster.user.KeyspaceBinding;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.testsupport.FreePorts;
 import io.quorate.testsupport.SlowTest;
@@ -184,7 +184,8 @@ class LostKeyspaceTest {
       cluster.submit(new PlacementCommand.SetVoters(cluster.ids(voter)));
       List<NodeId> voters = List.copyOf(cluster.ids(voter));
       ServerCore core = cluster.server(0).server().core();
-      for (var group : List.of(core.cluster(), core.keyspace().keys().group())) {
+      for (var group :
+          List.of(core.cluster(), core.keyspaces().findDefault().orElseThrow().keys().group())) {
         cluster
             .server(0)
             .await(

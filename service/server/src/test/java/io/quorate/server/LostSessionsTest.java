@@ -28,8 +28,8 @@ import io.quorate.api.transaction.Seen;
 import io.quorate.api.transaction.TransactionsGrpc;
 import io.quorate.backup.EtcdBackup;
 import io.quorate.server.backup.Restore;
+import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.flags.ServerOptions;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.testsupport.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -161,7 +161,7 @@ class LostSessionsTest {
       return files.anyMatch(each ->
           each.getFileName()
               .toString()
-              .matches("0*%d-.*\\.snapshot".formatted(Keyspaces.DEFAULT_GROUP)));
+              .matches("0*%d-.*\\.snapshot".formatted(Catalogue.FIRST_KEYSPACE.group())));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

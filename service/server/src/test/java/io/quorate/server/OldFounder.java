@@ -5,7 +5,7 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.runtime.EngineKind;
 import io.quorate.runtime.recovery.NewNode;
-import io.quorate.server.auth.AuthState;
+import io.quorate.server.cluster.AuthState;
 import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.LocalMember;
@@ -66,7 +66,8 @@ final class OldFounder {
     keys.store().skipRevisions(age.revision() - keys.store().revision());
     try (NewNode node = NewNode.create(options.logFolder(), identity, engine, voters)) {
       node.addGroup(Keyspaces.CLUSTER_GROUP, head, millis, state(options, age).view(), engine);
-      node.addGroup(Keyspaces.DEFAULT_GROUP, head, millis, keys.withSessions().view(), engine);
+      node.addGroup(
+          Catalogue.FIRST_KEYSPACE.group(), head, millis, keys.withSessions().view(), engine);
       node.addGroup(Keyspaces.DECISIONS_GROUP);
       node.finish(self.members());
     }
@@ -79,7 +80,7 @@ final class OldFounder {
             .map(each -> Member.added(each.getKey(), HttpUrl.texts(each.getValue()), false))
             .toList(),
         AuthState.INITIAL,
-        new Catalogue(new TreeMap<>(), age.lastGroup()),
+        new Catalogue(List.of(), age.lastGroup()),
         PlacementSettings.DEFAULT,
         new UsedRevisions(new TreeMap<>(), age.revision()));
   }

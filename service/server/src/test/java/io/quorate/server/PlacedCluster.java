@@ -18,10 +18,11 @@ import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.ClusterCommand;
 import io.quorate.server.cluster.KeyspaceCommand;
-import io.quorate.server.cluster.KeyspaceLimits;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.PlacementCommand;
 import io.quorate.server.cluster.Quota;
+import io.quorate.server.cluster.TaggedSettings;
 import io.quorate.server.forward.KeyspaceRoutes;
 import io.quorate.testsupport.FreePorts;
 import java.nio.file.Path;
@@ -90,12 +91,12 @@ final class PlacedCluster implements AutoCloseable {
     submit(
         new KeyspaceCommand.Create(
             name,
+            KeyspaceEntry.Kind.KEYS,
             Configuration.of(List.copyOf(ids)),
             EngineName.RAFT,
-            Quota.DEFAULT,
+            TaggedSettings.of(Quota.DEFAULT),
             100,
             true,
-            KeyspaceLimits.NONE,
             Placement.of(ids.size(), ids)));
     for (int replica : replicas) {
       KeyspaceRoutes routes = server(replica).server().core().routes();

@@ -316,7 +316,7 @@ class PlacedTransactionsTest {
               .orElseThrow();
       assertThat(saved.get("north").placement().members()).hasSize(1);
       assertThat(saved.get("south").placement().replicas()).isEqualTo(2);
-      assertThat(saved.get("south").limits().requestsPerSecond()).isEqualTo(90_000);
+      assertThat(saved.get("south").settings().requestsPerSecond()).isEqualTo(90_000);
     }
   }
 
@@ -364,7 +364,7 @@ class PlacedTransactionsTest {
         disk.replay(Keyspaces.CLUSTER_GROUP, state);
         assertThat(state.placementSettings().paused()).isTrue();
         NodeId self = new NodeId(disk.identity().nodeId());
-        assertThat(state.catalogue().entries())
+        assertThat(state.catalogue().furtherEntries())
             .allMatch(entry ->
                 entry.placement().isHeldBy(self) == disk.groups().containsKey(entry.group()));
       }

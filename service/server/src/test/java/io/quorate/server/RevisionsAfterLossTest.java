@@ -18,6 +18,7 @@ import io.quorate.client.WatchResult;
 import io.quorate.kv.Command;
 import io.quorate.server.backup.KeyspaceUpload;
 import io.quorate.server.backup.Restore;
+import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.TimelineCommand;
 import io.quorate.server.flags.ServerOptions;
@@ -174,7 +175,8 @@ class RevisionsAfterLossTest {
                 Keyspaces.CLUSTER_GROUP, new TimelineCommand.Begin(0, 7, 0, false).encode()))
         .isFalse();
     assertThat(
-            filter.isWrite(Keyspaces.DEFAULT_GROUP, KvGroup.encode(new Command.SkipRevisions(9))))
+            filter.isWrite(
+                Catalogue.FIRST_KEYSPACE.group(), KvGroup.encode(new Command.SkipRevisions(9))))
         .isFalse();
   }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.EngineName;
 import io.quorate.runtime.Outcome;
-import io.quorate.server.auth.AuthAnswer;
-import io.quorate.server.auth.AuthCommand;
+import io.quorate.server.cluster.AuthAnswer;
+import io.quorate.server.cluster.AuthCommand;
 import io.quorate.testsupport.FreePorts;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.quorate.zookeeper;
 
 import io.quorate.runtime.Outcome;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Quota;
 import io.quorate.server.extension.ProtocolPort;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.zookeeper.login.TreeAudit;
 import io.quorate.zookeeper.session.TreeClients;
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /// Provides the keyspace with ZooKeeper's nodes. The first server that has a port for ZooKeeper's
 /// clients creates it, as soon as all members know the commands that it needs.
 final class TreeHost {
-  private static final String KEYSPACE = Keyspaces.OF_TREES;
+  private static final String KEYSPACE = KeyspaceEntry.OF_TREES;
 
   private static final Logger LOG = LoggerFactory.getLogger(TreeHost.class);
 
@@ -54,10 +54,13 @@ final class TreeHost {
     clients.ifPresent(TreeClients::tick);
   }
 
-  /// The keyspace is another one if it was dropped and created again.
+  /// The keyspace is another one if it was restored, or dropped and created again.
   private void follow(Keyspace present) {
-    if (clients.filter(known -> known.keyspace().equals(present)).isEmpty()) {
-      clients.ifPresent(known -> known.close("the keyspace was dropped"));
+    if (present.entry().isRestoring()) {
+      clients.ifPresent(known -> known.close("the keyspace is being restored"));
+      clients = Optional.empty();
+    } else if (clients.filter(known -> known.keyspace().equals(present)).isEmpty()) {
+      clients.ifPresent(known -> known.close("the keyspace was replaced"));
       TreeClients added =
           new TreeClients(
               present,
@@ -79,7 +82,7 @@ final class TreeHost {
           .create(
               KEYSPACE,
               server.options().engine(),
-              Quota.NONE,
+              Quota.DEFAULT,
               outcome -> {
                 isCreating = false;
                 if (!(outcome instanceof Outcome.Done<?>)) {

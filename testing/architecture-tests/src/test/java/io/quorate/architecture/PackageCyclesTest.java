@@ -28,7 +28,7 @@ class PackageCyclesTest {
               "protocol.scenario",
               "protocol.zab"),
           Set.of("protocol.commit", "protocol.commit.decisionlog"),
-          Set.of("server.auth", "server.cluster"),
+
           // A released package has both the types that its implementation uses, and the class that
           // creates the implementation.
           Set.of("jta", "jta.cluster", "jta.commit", "jta.database", "jta.xa"),

@@ -200,7 +200,7 @@ public final class CommandExecution {
     long earliest = restore.afterRevision() + 1;
     for (KeyValue kv : restore.keys()) {
       if (kv.key().isEmpty()
-          || kv.key().equals(Tree.MARKER)
+          || (kv.key().equals(Tree.MARKER) && !Tree.endsRestoreAt(kv, restore.revision()))
           || kv.version() < 1
           || kv.createRevision() < 1
           || kv.modRevision() < Math.max(earliest, kv.createRevision())

@@ -146,6 +146,9 @@ public final class KvWriter implements TxnPlan.Target {
     isChanging = true;
     revisions.advanceTo(kv.modRevision());
     append(kv.key(), keys.restore(kv, revisions.sub()), kv.value());
+    if (kv.version() > 1 && kv.key().startsWith(Tree.QUOTAS)) {
+      quotas++; // it arrives without its first version
+    }
     makeRoom();
   }
 

@@ -75,6 +75,11 @@ public final class Tree {
     return new KeyValue(MARKER, Bytes.EMPTY, kept, next, AFTER_LOSS, 0);
   }
 
+  /// Whether this is a [#markerAfterRestore] of a tree that continues with this revision.
+  public static boolean endsRestoreAt(KeyValue marker, long next) {
+    return marker.version() == AFTER_LOSS && marker.modRevision() == next;
+  }
+
   /// As [#markerAfterRestore], for the final state of another server, whose sessions continue.
   public static KeyValue markerAfterImport(long last, long next) {
     return new KeyValue(MARKER, Bytes.EMPTY, last, next, AFTER_IMPORT, 0);

@@ -365,9 +365,12 @@ public final class Node {
     return recovery.dropped().contains(group);
   }
 
-  /// The lowest group that this node has dropped.
-  public OptionalLong firstDropped() {
-    return recovery.dropped().stream().mapToLong(group -> group).findFirst();
+  /// The lowest group above a number that this node has dropped.
+  public OptionalLong firstDropped(long above) {
+    return recovery.dropped().stream()
+        .mapToLong(group -> group)
+        .filter(group -> group > above)
+        .findFirst();
   }
 
   /// The snapshots of a hosted group are deleted by [ReleasedFiles].

@@ -46,7 +46,7 @@ public enum Format {
   FINISHED_TRANSACTIONS(since("0.4", 1)),
   ARCHIVE(since("0.6", 1)),
   GROUP_BACKUP(since("0.4", 1)),
-  MEMBERS_AND_KEYSPACES(since("0.4", 4), since("0.5", 6), since("0.6", 7));
+  MEMBERS_AND_KEYSPACES(since("0.4", 4), since("0.5", 6), since("0.6", 7), since("0.7", 8));
 
   /// The newest version of a format that a release reads.
   private record Step(ClusterVersion release, int version) {}

@@ -11,8 +11,8 @@ import io.quorate.kv.KvResponse;
 import io.quorate.kv.Lease;
 import io.quorate.kv.state.KvStore;
 import io.quorate.runtime.Consistency;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.LongRead;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.RequestKeys;
@@ -136,7 +136,7 @@ final class LockSearch {
   private Optional<ByteString> lockName(Bytes key, long lease) {
     String text = new String(key.toArray(), StandardCharsets.ISO_8859_1);
     boolean isQueued =
-        keyspace.entry().name().equals(Keyspaces.OF_TREES)
+        keyspace.entry().kind() == KeyspaceEntry.Kind.ZNODES
             ? text.startsWith("/") && LOCK_ZNODE.matcher(text).find()
             : text.endsWith("/" + Long.toString(lease, 16));
     return isQueued

@@ -1,8 +1,8 @@
 package io.quorate.server.activity;
 
 import io.quorate.server.auth.RecentlyUsed;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.flags.SlowThresholds;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText;
 import io.quorate.server.rpc.RequestTimer;
@@ -72,7 +72,7 @@ public final class RequestActivity implements MetricSource {
     this.syncNanos = syncNanos;
     this.groups = groups;
     this.startedAt = clock.getAsLong();
-    var _ = keyspace(Keyspaces.DEFAULT); // its metrics exist before the first request
+    var _ = keyspace(KeyspaceEntry.DEFAULT); // its metrics exist before the first request
   }
 
   /// The time for a [RequestTimer].

@@ -9,7 +9,7 @@ import io.quorate.server.call.Repeat;
 import io.quorate.server.call.UnaryCall;
 import io.quorate.server.call.Work;
 import io.quorate.server.cluster.Catalogue;
-import io.quorate.server.cluster.KeyspaceLimits;
+import io.quorate.server.cluster.TaggedSettings;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.KeyspaceDuty;
 import io.quorate.server.metrics.MetricSource;
@@ -52,7 +52,7 @@ public final class Admission implements MetricSource, KeyspaceDuty {
   private long latestActiveUntil;
   private long otherActiveUntil;
 
-  private Catalogue seenCatalogue = Catalogue.EMPTY;
+  private Catalogue seenCatalogue = Catalogue.INITIAL;
   private List<Keyspace> seenKeyspaces = List.of();
 
   /// Of keyspaces that are not hosted any more, and in which requests may still wait.
@@ -209,7 +209,7 @@ public final class Admission implements MetricSource, KeyspaceDuty {
     seenCatalogue
         .byName()
         .forEach((name, entry) -> {
-          KeyspaceLimits wanted = entry.limits();
+          TaggedSettings wanted = entry.settings();
           RateLimit known = limits.get(name);
           if (known != null && known.limits().equals(wanted)) {
             next.put(name, known);

@@ -2,7 +2,7 @@ package io.quorate.server.admission;
 
 import io.grpc.Status;
 import io.quorate.server.call.CallListener;
-import io.quorate.server.cluster.KeyspaceLimits;
+import io.quorate.server.cluster.TaggedSettings;
 import io.quorate.server.rpc.Errors;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -16,14 +16,14 @@ import java.util.function.LongSupplier;
 /// Thread-safe.
 final class RateLimit implements CallListener {
   private final String keyspace;
-  private final KeyspaceLimits limits;
+  private final TaggedSettings limits;
   private final LongSupplier clock;
   private double requests;
   private double bytes;
   private long filledAt;
   private long refusals;
 
-  RateLimit(String keyspace, KeyspaceLimits limits, LongSupplier clock) {
+  RateLimit(String keyspace, TaggedSettings limits, LongSupplier clock) {
     this.keyspace = keyspace;
     this.limits = limits;
     this.clock = clock;
@@ -32,7 +32,7 @@ final class RateLimit implements CallListener {
     this.filledAt = clock.getAsLong();
   }
 
-  KeyspaceLimits limits() {
+  TaggedSettings limits() {
     return limits;
   }
 

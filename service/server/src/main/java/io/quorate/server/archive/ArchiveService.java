@@ -31,7 +31,6 @@ import io.quorate.server.cluster.ArchiveList;
 import io.quorate.server.cluster.ClusterAnswer;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.rpc.Answers;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
@@ -135,7 +134,7 @@ public record ArchiveService(
         .archives()
         .points()
         .forEach(each -> description.putReportedPoints(each.archiveId(), each.number()));
-    description.addKeyspacesBuilder().setName(Keyspaces.DEFAULT).setGroup(Keyspaces.DEFAULT_GROUP);
+
     for (KeyspaceEntry entry : state.catalogue().entries()) {
       description.addKeyspacesBuilder().setName(entry.name()).setGroup(entry.group());
     }

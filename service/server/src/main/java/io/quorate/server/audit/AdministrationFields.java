@@ -1,10 +1,9 @@
 package io.quorate.server.audit;
 
-import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.PlacementPolicy;
 import io.quorate.api.keyspace.Retention;
-import io.quorate.api.keyspace.UpdateKeyspaceRequest;
 import io.quorate.api.transaction.TransactionId;
+import io.quorate.server.cluster.TaggedSettings;
 
 /// The fields that describe administrative changes.
 public final class AdministrationFields {
@@ -35,25 +34,15 @@ public final class AdministrationFields {
         .with("transaction", "%x/%d/%d".formatted(id.getOwner(), id.getEpoch(), id.getSequence()));
   }
 
-  public static AuditLine settings(CreateKeyspaceRequest create) {
-    return keyspace(create.getName())
-        .withIf(create.getQuotaBytes() != 0, "quota_bytes", create.getQuotaBytes())
-        .withIf(create.hasReplicas(), "replicas", create.getReplicas())
-        .withIf(create.hasRetention(), "retention", text(create.getRetention()))
-        .withIf(
-            create.getRequestsPerSecond() != 0,
-            "requests_per_second",
-            create.getRequestsPerSecond())
-        .withIf(create.getBytesPerSecond() != 0, "bytes_per_second", create.getBytesPerSecond());
-  }
-
-  public static AuditLine settings(UpdateKeyspaceRequest update) {
-    return keyspace(update.getName())
-        .withIf(update.hasQuotaBytes(), "quota_bytes", update.getQuotaBytes())
-        .withIf(update.hasReplicas(), "replicas", update.getReplicas())
-        .withIf(update.hasRetention(), "retention", text(update.getRetention()))
-        .withIf(update.hasRequestsPerSecond(), "requests_per_second", update.getRequestsPerSecond())
-        .withIf(update.hasBytesPerSecond(), "bytes_per_second", update.getBytesPerSecond());
+  public static AuditLine settings(String name, TaggedSettings settings) {
+    AuditLine line = keyspace(name);
+    for (var each : settings.fields().getAllFields().entrySet()) {
+      line =
+          line.with(
+              each.getKey().getName(),
+              each.getValue() instanceof Retention rule ? text(rule) : each.getValue());
+    }
+    return line;
   }
 
   public static AuditLine settings(PlacementPolicy policy) {

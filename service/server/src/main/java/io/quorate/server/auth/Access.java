@@ -1,6 +1,8 @@
 package io.quorate.server.auth;
 
 import io.quorate.runtime.Consistency;
+import io.quorate.server.cluster.user.KeyRange;
+import io.quorate.server.cluster.user.Permission;
 import java.util.List;
 import java.util.OptionalLong;
 

@@ -2,6 +2,7 @@ package io.quorate.server.auth;
 
 import io.grpc.Status;
 import io.grpc.Status.Code;
+import io.quorate.server.cluster.AuthAnswer;
 import io.quorate.server.rpc.Errors;
 
 /// Why users and roles were not changed, as clients of etcd see it.

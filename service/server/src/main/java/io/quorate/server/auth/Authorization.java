@@ -1,5 +1,6 @@
 package io.quorate.server.auth;
 
+import io.quorate.server.cluster.AuthState;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

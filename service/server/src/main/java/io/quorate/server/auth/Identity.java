@@ -1,5 +1,7 @@
 package io.quorate.server.auth;
 
+import io.quorate.server.cluster.AuthState;
+import io.quorate.server.cluster.user.KeyspaceBinding;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -6,6 +6,8 @@ import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.JWTClaimNames;
 import com.nimbusds.jwt.JWTClaimsSet;
 import io.grpc.Status;
+import io.quorate.server.cluster.AuthState;
+import io.quorate.server.cluster.user.User;
 import io.quorate.server.flags.LoginOptions;
 import java.text.ParseException;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package io.quorate.server.auth;
 
+import io.quorate.server.cluster.AuthState;
+import io.quorate.server.cluster.user.User;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;

@@ -1,6 +1,9 @@
 package io.quorate.server.auth;
 
 import io.grpc.Status;
+import io.quorate.server.cluster.AuthState;
+import io.quorate.server.cluster.user.KeyspaceBinding;
+import io.quorate.server.cluster.user.User;
 import io.quorate.server.flags.LoginOptions;
 import io.quorate.server.rpc.Errors;
 import java.time.Duration;

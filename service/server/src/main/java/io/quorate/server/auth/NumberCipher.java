@@ -2,6 +2,7 @@ package io.quorate.server.auth;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Encoder;
+import io.quorate.server.cluster.AuthState;
 
 /// Replaces numbers that are easy to guess by others that are not: a permutation of all 64-bit
 /// numbers that only the owner of the key can compute (a Feistel network, Luby and Rackoff 1988).

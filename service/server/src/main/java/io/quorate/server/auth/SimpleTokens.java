@@ -3,6 +3,8 @@ package io.quorate.server.auth;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
+import io.quorate.server.cluster.AuthState;
+import io.quorate.server.cluster.user.User;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Base64;

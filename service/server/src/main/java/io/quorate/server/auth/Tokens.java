@@ -1,5 +1,7 @@
 package io.quorate.server.auth;
 
+import io.quorate.server.cluster.AuthState;
+import io.quorate.server.cluster.user.User;
 import io.quorate.server.rpc.Errors;
 import java.util.Optional;
 

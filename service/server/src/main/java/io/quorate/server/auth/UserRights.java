@@ -1,5 +1,11 @@
 package io.quorate.server.auth;
 
+import io.quorate.server.cluster.AuthState;
+import io.quorate.server.cluster.user.KeyRange;
+import io.quorate.server.cluster.user.KeySet;
+import io.quorate.server.cluster.user.KeyspaceBinding;
+import io.quorate.server.cluster.user.Permission;
+import io.quorate.server.cluster.user.User;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

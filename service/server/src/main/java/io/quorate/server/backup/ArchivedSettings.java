@@ -3,10 +3,9 @@ package io.quorate.server.backup;
 import io.quorate.api.archive.ClusterSettings;
 import io.quorate.api.auth.Role;
 import io.quorate.backup.EtcdUsers;
-import io.quorate.server.auth.AuthState;
+import io.quorate.server.cluster.AuthState;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.rpc.ResponseMapper;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +19,7 @@ public final class ArchivedSettings {
   public static ClusterSettings of(ClusterState state) {
     AuthState auth = state.auth();
     List<KeyspaceEntry> entries = state.catalogue().entries();
-    EtcdUsers users = BackupUsers.of(auth, Keyspaces.DEFAULT);
+    EtcdUsers users = BackupUsers.of(auth, entries.getFirst().name());
     ClusterSettings.Builder settings =
         ClusterSettings.newBuilder()
             .setAuthEnabled(users.areEnabled())
@@ -31,7 +30,7 @@ public final class ArchivedSettings {
                 ResponseMapper.bytes(SavedSettings.of(state.placementSettings(), entries).encode()))
             .setUsedRevisions(ResponseMapper.bytes(SavedRevisions.encode(state)));
     Map<String, List<Role>> roles = BackupUsers.rolesByKeyspace(auth);
-    for (KeyspaceEntry entry : entries) {
+    for (KeyspaceEntry entry : entries.subList(1, entries.size())) {
       settings
           .addKeyspacesBuilder()
           .setName(entry.name())

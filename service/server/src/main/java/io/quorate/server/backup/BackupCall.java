@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.api.etcd.SnapshotRequest;
 import io.quorate.api.etcd.SnapshotResponse;
 import io.quorate.kv.ExpiredViewException;
@@ -23,6 +24,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,7 +53,8 @@ final class BackupCall implements Requests<SnapshotRequest>, KeyspaceBackup.Clie
   private static final long CHECK_NANOS = Duration.ofMillis(100).toNanos();
 
   private final String name;
-  private final Keyspace keyspace;
+  private final Optional<Keyspace> keyspace;
+  private final ResponseHeader header;
   private final KeyspaceBackup backup;
   private final Answers<SnapshotResponse> client;
   private final Duration stallTimeout;
@@ -66,16 +69,19 @@ final class BackupCall implements Requests<SnapshotRequest>, KeyspaceBackup.Clie
   private @Nullable Status failure;
 
   /// @param name of the keyspace
+  /// @param keyspace empty for a [ClusterSelection]
   /// @param stallTimeout how long the client may receive nothing
   BackupCall(
       String name,
-      Keyspace keyspace,
+      Optional<Keyspace> keyspace,
+      ResponseHeader header,
       KeyspaceBackup backup,
       Answers<SnapshotResponse> client,
       Duration stallTimeout,
       CallScope scope) {
     this.name = name;
     this.keyspace = keyspace;
+    this.header = header;
     this.backup = backup;
     this.client = client;
     this.stallTimeout = stallTimeout;
@@ -207,7 +213,7 @@ final class BackupCall implements Requests<SnapshotRequest>, KeyspaceBackup.Clie
   private void send(ByteString blob, long left) {
     client.send(
         SnapshotResponse.newBuilder()
-            .setHeader(keyspace.header())
+            .setHeader(header)
             .setRemainingBytes(left)
             .setBlob(blob)
             .setVersion(EtcdVersion.STORAGE)

@@ -1,7 +1,7 @@
 package io.quorate.server.backup;
 
 import io.quorate.kv.state.KvSnapshot;
-import io.quorate.server.auth.AuthState;
+import io.quorate.server.cluster.AuthState;
 
 /// What a backup contains: the keys and the users of one moment.
 ///

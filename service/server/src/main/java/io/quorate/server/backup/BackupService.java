@@ -18,6 +18,7 @@ import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.rpc.Requests;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// etcd's `Maintenance.Snapshot`: sends a keyspace, with the users and members of the cluster, as a
@@ -59,10 +60,12 @@ public final class BackupService {
   private Requests<SnapshotRequest> begin(StreamCall<SnapshotRequest, SnapshotResponse> client) {
     String name = client.keyspace();
     CallScope scope = client.scope();
-    Function<Keyspace, Requests<SnapshotRequest>> call =
-        keyspace -> new BackupCall(name, keyspace, backup, client, stallTimeout, scope);
+    Function<Optional<Keyspace>, Requests<SnapshotRequest>> call =
+        keyspace ->
+            new BackupCall(
+                name, keyspace, selector.clusterHeader(name), backup, client, stallTimeout, scope);
     return ClusterSelection.parse(name).isPresent()
-        ? call.apply(selector.defaultKeyspace())
-        : selector.stream(client, call);
+        ? call.apply(Optional.empty())
+        : selector.stream(client, keyspace -> call.apply(Optional.of(keyspace)));
   }
 }

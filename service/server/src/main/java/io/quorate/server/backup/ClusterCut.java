@@ -3,12 +3,11 @@ package io.quorate.server.backup;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.protocol.NodeId;
-import io.quorate.server.auth.AuthState;
 import io.quorate.server.auth.AuthStore;
 import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.cluster.AuthState;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
-import io.quorate.server.keyspace.Keyspaces;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -16,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /// The states of all keyspaces, such that each transaction is in all of them or in none.
 ///
@@ -89,10 +87,8 @@ final class ClusterCut implements AutoCloseable {
   }
 
   private List<KeyspaceEntry> entries() {
-    return Stream.concat(
-            Stream.of(replicas.defaultEntry()),
-            state.catalogue().entries().stream()
-                .filter(entry -> !selection.excluded().contains(entry.name())))
+    return state.catalogue().entries().stream()
+        .filter(entry -> entry.isDefault() || !selection.excluded().contains(entry.name()))
         .toList();
   }
 
@@ -107,7 +103,8 @@ final class ClusterCut implements AutoCloseable {
     close();
     for (KeyspaceEntry entry : entries()) {
       if (entry.isRestoring()) {
-        throw cannotSave(entry.name(), KeyspaceSelector.restoring(entry.name()));
+        Status closed = KeyspaceSelector.restoring(entry.name());
+        throw entry.isDefault() ? closed.asRuntimeException() : cannotSave(entry, closed);
       }
       NodeId source =
           untriedSource(entry).orElseGet(() -> replicas.sources(entry.name()).getFirst());
@@ -160,16 +157,17 @@ final class ClusterCut implements AutoCloseable {
         answers.add(BackupSource.await(pending.get(i)));
       } catch (StatusRuntimeException e) {
         client.requireWanted();
-        throw cannotSave(parts.get(i).entry.name(), e.getStatus());
+        throw cannotSave(parts.get(i).entry, e.getStatus());
       }
     }
     return answers;
   }
 
-  private static StatusRuntimeException cannotSave(String name, Status cause) {
+  private static StatusRuntimeException cannotSave(KeyspaceEntry entry, Status cause) {
+    String name = entry.name();
     String reason = String.valueOf(cause.getDescription()).replace("quorate: ", "");
     String remedy =
-        name.equals(Keyspaces.DEFAULT)
+        entry.isDefault()
             ? "'quorate snapshot save' saves what one member has"
             : "'quorate backup --exclude %s' saves the others".formatted(name);
     return cause

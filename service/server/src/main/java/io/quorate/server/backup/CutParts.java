@@ -6,7 +6,6 @@ import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.forward.KeyspaceRoutes;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.peer.MemberCalls;
 import io.quorate.server.peer.MemberStream;
@@ -42,8 +41,9 @@ public final class CutParts {
     return routes.served(name).filter(replica -> replica.entry().group() == group);
   }
 
-  KeyspaceEntry defaultEntry() {
-    return keyspaces.find(Keyspaces.DEFAULT).orElseThrow().entry();
+  /// To be called after [#refresh].
+  Keyspace defaultKeyspace() {
+    return keyspaces.findDefault().orElseThrow();
   }
 
   /// Waits until this member has the present catalogue.

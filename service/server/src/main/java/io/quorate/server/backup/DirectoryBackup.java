@@ -108,9 +108,7 @@ public final class DirectoryBackup {
   }
 
   private long groupOf(String keyspace) throws IOException {
-    if (keyspace.equals(Keyspaces.DEFAULT)) {
-      return Keyspaces.DEFAULT_GROUP;
-    }
+
     KeyspaceEntry entry = state.catalogue().byName().get(keyspace);
     if (entry == null) {
       throw new IOException(
@@ -163,7 +161,7 @@ public final class DirectoryBackup {
   /// The groups of the keyspaces that can be saved from here, by name.
   private SortedMap<String, Long> replicas() {
     SortedMap<String, Long> groups = new TreeMap<>();
-    groups.put(Keyspaces.DEFAULT, Keyspaces.DEFAULT_GROUP);
+
     state.catalogue().entries().stream()
         .filter(entry -> !entry.isRestoring())
         .forEach(entry -> groups.put(entry.name(), entry.group()));

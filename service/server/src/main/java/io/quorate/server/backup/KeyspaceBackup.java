@@ -8,12 +8,11 @@ import io.quorate.backup.Origin;
 import io.quorate.kv.HistoryEntry;
 import io.quorate.kv.KeyDigest;
 import io.quorate.kv.state.KvSnapshot;
-import io.quorate.server.auth.AuthState;
 import io.quorate.server.auth.AuthStore;
+import io.quorate.server.cluster.AuthState;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.keyspace.Keyspaces;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
@@ -100,7 +99,7 @@ public final class KeyspaceBackup {
   /// @param name of the keyspace, or the text of a [ClusterSelection]
   /// @throws io.grpc.StatusRuntimeException if there is no space, or the client has gone
   /// @throws io.quorate.server.rpc.ReadEndedException if there is no memory for such a long read
-  public void read(String name, Keyspace keyspace, Client client, Reader reader)
+  public void read(String name, Optional<Keyspace> keyspace, Client client, Reader reader)
       throws IOException {
     if (!files.tryAcquire()) {
       throw Status.UNAVAILABLE // clients of etcd ask another member then
@@ -119,7 +118,8 @@ public final class KeyspaceBackup {
     void read(FileChannel file) throws IOException;
   }
 
-  private FileChannel write(String name, Keyspace keyspace, Client client) throws IOException {
+  private FileChannel write(String name, Optional<Keyspace> keyspace, Client client)
+      throws IOException {
     awaitTurn(client);
     try {
       Files.createDirectories(folder);
@@ -127,18 +127,18 @@ public final class KeyspaceBackup {
       try {
         Optional<ClusterSelection> selection = ClusterSelection.parse(name);
         if (selection.isPresent()) {
-          writeCluster(file, selection.get(), originOf(keyspace), client);
+          writeCluster(file, selection.get(), client);
         } else {
           try (BackupRead read = new BackupRead(client)) {
-            BackupContent content = source.read(name, keyspace, read);
+            BackupContent content = source.read(name, keyspace.orElseThrow(), read);
             write(
                 file,
                 client.isTenant() ? content.withoutUsers() : content,
-                originOf(keyspace),
+                originOf(keyspace.orElseThrow()),
                 read::requireWanted,
                 check(read::requireWanted));
           }
-          warnOfOthers(name);
+          warnOfOthers(keyspace.orElseThrow().entry());
         }
         // On Unix the name disappears now, and the space is free when the file is closed.
         return FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.DELETE_ON_CLOSE);
@@ -165,24 +165,24 @@ public final class KeyspaceBackup {
   }
 
   /// etcd's tools cannot tell their users.
-  private void warnOfOthers(String name) {
-    int others = state.catalogue().byName().size();
-    if (others > 0 && name.equals(Keyspaces.DEFAULT)) {
+  private void warnOfOthers(KeyspaceEntry saved) {
+    int others = state.catalogue().furtherEntries().size();
+    if (others > 0 && saved.isDefault()) {
       LOG.warn(
           "a client has saved keyspace {} without the {} other ones; 'quorate backup' saves all",
-          name,
+          saved.name(),
           others);
     }
   }
 
   /// Begins again with other replicas if one fails or moves away.
-  private void writeCluster(Path file, ClusterSelection selection, Origin origin, Client client)
+  private void writeCluster(Path file, ClusterSelection selection, Client client)
       throws IOException {
     try (ClusterCut cut = new ClusterCut(replicas, state, selection, users, client)) {
       while (true) {
         try {
           cut.take();
-          writeCut(file, cut, origin);
+          writeCut(file, cut);
           return;
         } catch (RuntimeException e) {
           if (!cut.avoidFailedReplicas()) {
@@ -194,13 +194,14 @@ public final class KeyspaceBackup {
     }
   }
 
-  private void writeCut(Path file, ClusterCut cut, Origin origin) throws IOException {
+  private void writeCut(Path file, ClusterCut cut) throws IOException {
+    Origin origin = originOf(replicas.defaultKeyspace());
     CutPart first = cut.parts().getFirst().keys();
     CutPart.Content keys = first.content();
     try (EtcdBackupWriter writer =
         EtcdBackupWriter.create(file, keys.revision(), keys.compactRevision())) {
       writer.setOrigin(origin);
-      addHistory(writer, Keyspaces.DEFAULT, keys, check(first::requireWanted));
+      addHistory(writer, origin.keyspace(), keys, check(first::requireWanted));
       first.close();
       for (ClusterCut.Part part : cut.parts().subList(1, cut.parts().size())) {
         addFurther(writer, part, cut.users());
@@ -211,7 +212,7 @@ public final class KeyspaceBackup {
                   state.placementSettings(),
                   cut.parts().stream().map(ClusterCut.Part::entry).toList())
               .encode());
-      writer.finish(keys.leases(), BackupUsers.of(cut.users(), Keyspaces.DEFAULT));
+      writer.finish(keys.leases(), BackupUsers.of(cut.users(), origin.keyspace()));
     }
   }
 

@@ -13,8 +13,8 @@ import io.quorate.kv.state.HistoryLoader;
 import io.quorate.kv.state.KvStore;
 import io.quorate.kv.state.LeaseHold;
 import io.quorate.kv.tree.Tree;
-import io.quorate.server.auth.AuthState;
-import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.cluster.AuthState;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.store.KvStateMachine;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,6 +25,7 @@ import java.util.zip.CRC32C;
 /// Loads the keys of a backup into a keyspace.
 ///
 /// @param keyspace its name
+/// @param kind of the keyspace, which the keys must fit
 /// @param addedRevisions see [Restore]
 /// @param holdsLeases whether to add a [LeaseHold]
 /// @param isImport whether the backup is the final state of ZooKeeper, whose sessions continue
@@ -33,6 +34,7 @@ import java.util.zip.CRC32C;
 record KeyspaceLoader(
     Backup backup,
     String keyspace,
+    KeyspaceEntry.Kind kind,
     long addedRevisions,
     boolean holdsLeases,
     boolean isImport,
@@ -123,16 +125,26 @@ record KeyspaceLoader(
 
   /// Elsewhere, ZooKeeper's clients would not find their nodes, and others could not write.
   private void requireRightKeyspace(KeyValue change) throws IOException {
-    if (change.key().equals(Tree.MARKER) && !keyspace.equals(Keyspaces.OF_TREES)) {
+    if (change.key().equals(Tree.MARKER) && kind != KeyspaceEntry.Kind.ZNODES) {
       throw new IOException(
           "%s has znodes: restore it with --keyspace %s=%s"
-              .formatted(backup.path(), Keyspaces.OF_TREES, backup.path()));
+              .formatted(backup.path(), KeyspaceEntry.OF_TREES, backup.path()));
     }
   }
 
+  /// @param bytes what the keys take of a quota
+  record Content(boolean hasZnodes, long bytes) {}
+
   /// Adds the keys to the checksum, without loading them.
-  void sumUp() throws IOException {
-    backup.changes(this::add);
+  Content sumUp() throws IOException {
+    boolean[] hasZnodes = new boolean[1];
+    long[] bytes = new long[1];
+    backup.changes((change, sub) -> {
+      add(change, sub);
+      hasZnodes[0] |= change.key().equals(Tree.MARKER);
+      bytes[0] += change.footprint();
+    });
+    return new Content(hasZnodes[0], bytes[0]);
   }
 
   private void add(KeyValue change, int sub) {

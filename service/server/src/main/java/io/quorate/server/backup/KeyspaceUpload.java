@@ -52,6 +52,10 @@ public final class KeyspaceUpload {
   private final SortedMap<Long, Long> leaseSeconds = new TreeMap<>();
   private LongConsumer progress = _ -> {};
   private Consumer<String> warnings = _ -> {};
+
+  /// Of a tree. It is sent last, because a tree takes no further keys.
+  private Optional<KeyValue> marker = Optional.empty();
+
   private long partBytes;
   private boolean reusesRevisions;
   private boolean mayRepeatRevisions;
@@ -109,10 +113,16 @@ public final class KeyspaceUpload {
               BeginRestoreRequest.newBuilder()
                   .setName(part.getName())
                   .setReplace(replaces)
+                  .setZnodes(marker.isPresent())
                   .setReuseRevisions(reusesRevisions)
                   .setBytes(lastVersions.values().stream().mapToLong(KeyVersion::footprint).sum())
                   .build());
       part.setGroup(begun.getGroup());
+      if (marker.isPresent() && !begun.getZnodes()) {
+        throw new IOException(
+            "znodes need cluster version 0.7, and keyspace %s stays closed: drop it, or finish the upgrade and restore it again"
+                .formatted(part.getName()));
+      }
       mayRepeatRevisions = !begun.hasMinRevision();
       leaseSeconds.forEach((id, seconds) -> {
         part.addLeasesBuilder().setId(id).setTtl(seconds);
@@ -128,9 +138,15 @@ public final class KeyspaceUpload {
                       : backup.revisionAfter(addedRevisions),
                   begun.getMinRevision()))
           .setLast(true);
+      if (marker.isPresent()) {
+        part.setRevision(Math.max(part.getRevision(), backup.revision() + 1));
+        part.addKeys(
+            ResponseMapper.keyValue(
+                Tree.markerAfterRestore(marker.get(), backup.revision(), part.getRevision())));
+      }
       sendPart();
       return new Result(
-          lastVersions.size(),
+          lastVersions.size() + (marker.isPresent() ? 1 : 0),
           leaseSeconds.size(),
           backup.revision(),
           part.getRevision(),
@@ -142,7 +158,9 @@ public final class KeyspaceUpload {
   private void survey(EtcdBackup backup) throws IOException {
     backup.leases().forEach(lease -> leaseSeconds.put(lease.id(), lease.ttl()));
     backup.changes((change, sub) -> {
-      if (change.isDeletion()) {
+      if (change.key().equals(Tree.MARKER)) {
+        marker = Optional.of(change).filter(each -> !each.isDeletion());
+      } else if (change.isDeletion()) {
         lastVersions.remove(change.key());
       } else {
         lastVersions.put(
@@ -150,9 +168,6 @@ public final class KeyspaceUpload {
             new KeyVersion(change.modRevision(), sub, change.footprint()));
       }
     });
-    if (lastVersions.containsKey(Tree.MARKER)) {
-      throw new IOException("%s has znodes: use 'quorate restore'".formatted(backup.path()));
-    }
   }
 
   /// The keys of one revision are in the same part.

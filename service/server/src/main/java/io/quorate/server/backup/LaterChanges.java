@@ -1,7 +1,7 @@
 package io.quorate.server.backup;
 
 import io.quorate.kv.state.KvStore;
-import io.quorate.server.auth.AuthState;
+import io.quorate.server.cluster.AuthState;
 import java.io.IOException;
 import java.util.zip.CRC32C;
 

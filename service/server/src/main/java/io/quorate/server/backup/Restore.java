@@ -18,7 +18,7 @@ import io.quorate.protocol.NodeId;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.runtime.EngineKind;
 import io.quorate.runtime.recovery.NewNode;
-import io.quorate.server.auth.AuthState;
+import io.quorate.server.cluster.AuthState;
 import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
@@ -27,6 +27,7 @@ import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.Quota;
 import io.quorate.server.cluster.RestoredFrom;
+import io.quorate.server.cluster.TaggedSettings;
 import io.quorate.server.cluster.UsedRevisions;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.HttpUrl;
@@ -82,6 +83,9 @@ public final class Restore {
   /// The settings that the backups have, by keyspace.
   private final Map<String, FurtherKeyspace> settings = new HashMap<>();
 
+  /// Of the further keyspaces.
+  private final Map<String, KeyspaceLoader.Content> contents = new HashMap<>();
+
   private final ServerOptions options;
   private final long addedRevisions;
   private final Observer observer;
@@ -117,9 +121,9 @@ public final class Restore {
       long addedRevisions,
       Observer observer) {
     this.backups = new LinkedHashMap<>();
-    backup.ifPresent(each -> backups.put(Keyspaces.DEFAULT, each));
+    backup.ifPresent(each -> backups.put(KeyspaceEntry.DEFAULT, each));
     others.forEach((name, each) -> {
-      if (!KeyspaceEntry.isName(name) || name.equals(Keyspaces.DEFAULT)) {
+      if (!KeyspaceEntry.isName(name) || name.equals(KeyspaceEntry.DEFAULT)) {
         throw new FlagException(
             "'%s' is no name of another keyspace: use %s".formatted(name, KeyspaceEntry.NAME_RULE));
       }
@@ -138,7 +142,7 @@ public final class Restore {
         new Restore(
             Optional.empty(),
             Optional.empty(),
-            Map.of(Keyspaces.OF_TREES, content.tree()),
+            Map.of(KeyspaceEntry.OF_TREES, content.tree()),
             options,
             content.nextZxid() - content.tree().revision(),
             observer);
@@ -265,19 +269,27 @@ public final class Restore {
     List<Restored> restored = new ArrayList<>();
     Configuration voters =
         Configuration.of(founders.stream().map(member -> new NodeId(member.id())).toList());
-    if (backups.containsKey(Keyspaces.DEFAULT)) {
+    if (backups.containsKey(KeyspaceEntry.DEFAULT)) {
       restored.add(
           restore(
-              node, loader(Keyspaces.DEFAULT, checksum), Keyspaces.DEFAULT_GROUP, voters, later));
+              node,
+              loader(KeyspaceEntry.DEFAULT, checksum),
+              Catalogue.FIRST_KEYSPACE.group(),
+              voters,
+              later));
     } else {
-      node.addGroup(Keyspaces.DEFAULT_GROUP);
+      node.addGroup(Catalogue.FIRST_KEYSPACE.group());
     }
     List<String> others =
-        backups.keySet().stream().filter(name -> !name.equals(Keyspaces.DEFAULT)).toList();
+        backups.keySet().stream().filter(name -> !name.equals(KeyspaceEntry.DEFAULT)).toList();
     for (String name : others) {
-      loader(name, checksum).sumUp(); // the numbers of the groups depend on everything
+      // The numbers of the groups depend on everything.
+      contents.put(name, loader(name, checksum).sumUp());
     }
-    Catalogue keyspaces = Catalogue.ofRestored(identity.clusterId(), checksum.getValue());
+    Catalogue keyspaces =
+        Catalogue.ofRestored(identity.clusterId(), checksum.getValue())
+            .with(
+                Catalogue.FIRST_KEYSPACE.updated(savedSettings.ofKeyspace(KeyspaceEntry.DEFAULT)));
     List<NodeId> turns = new ArrayList<>(voters.voters());
     List<AuthState> permissions = new ArrayList<>();
     for (String name : others) {
@@ -322,7 +334,7 @@ public final class Restore {
 
   /// @param given the keyspaces whose files were named
   private UsedRevisions usedRevisions(Set<String> given) throws IOException {
-    Backup first = backups.get(Keyspaces.DEFAULT);
+    Backup first = backups.get(KeyspaceEntry.DEFAULT);
     Bytes saved = first == null ? Bytes.EMPTY : first.usedRevisions();
     checksum.update(saved.asBuffer());
     Map<String, Long> revisions = new TreeMap<>();
@@ -334,7 +346,7 @@ public final class Restore {
       checksum.update(revisions.toString().getBytes(UTF_8));
     }
     Set<String> separate = new TreeSet<>(given);
-    separate.remove(Keyspaces.DEFAULT);
+    separate.remove(KeyspaceEntry.DEFAULT);
     return SavedRevisions.restore(saved, revisions, separate, addedRevisions);
   }
 
@@ -342,25 +354,25 @@ public final class Restore {
   /// than the backup has, even after the new cluster has reached their zxids. A state without used
   /// revisions stays so, because cluster version 0.5 cannot store them.
   private UsedRevisions withFloorOfTree(UsedRevisions used) {
-    Backup tree = backups.get(Keyspaces.OF_TREES);
+    Backup tree = backups.get(KeyspaceEntry.OF_TREES);
     if (tree == null || addedRevisions > 0 || used.equals(UsedRevisions.NONE)) {
       return used;
     }
-    long floor = Math.max(tree.revision(), used.floorOf(Keyspaces.OF_TREES));
+    long floor = Math.max(tree.revision(), used.floorOf(KeyspaceEntry.OF_TREES));
     checksum.update(("floor " + floor).getBytes(UTF_8));
-    return used.withFloor(Keyspaces.OF_TREES, floor);
+    return used.withFloor(KeyspaceEntry.OF_TREES, floor);
   }
 
   /// A keyspace that is named with a file of its own replaces the one in the backup of a cluster.
   private void addFurtherKeyspaces() throws IOException {
     for (Map.Entry<String, Backup> given : List.copyOf(backups.sequencedEntrySet())) {
       Map<FurtherKeyspace, ? extends Backup> further = given.getValue().furtherKeyspaces();
-      if (!further.isEmpty() && !given.getKey().equals(Keyspaces.DEFAULT)) {
+      if (!further.isEmpty() && !given.getKey().equals(KeyspaceEntry.DEFAULT)) {
         throw new FlagException(
             "%s is a backup of a whole cluster: name it without --keyspace"
                 .formatted(given.getValue().path()));
       }
-      if (given.getKey().equals(Keyspaces.DEFAULT)) {
+      if (given.getKey().equals(KeyspaceEntry.DEFAULT)) {
         savedSettings = SavedSettings.decode(given.getValue().settings());
         checksum.update(savedSettings.encode().asBuffer());
       }
@@ -374,18 +386,43 @@ public final class Restore {
 
   /// @param turns all founders, those first whose turn it is to get a replica. Is rotated
   private KeyspaceEntry entryOf(String name, long group, List<NodeId> turns) throws IOException {
-    SavedSettings.OfKeyspace saved = savedSettings.ofKeyspace(name);
-    List<NodeId> holders = turns.stream().limit(saved.replicas()).toList();
+    TaggedSettings saved = savedSettings.ofKeyspace(name);
+    int replicas = saved.replicas().orElse(0);
+    List<NodeId> holders = turns.stream().limit(replicas).toList();
     Collections.rotate(turns, -holders.size());
-    FurtherKeyspace further = settings.get(name);
     return new KeyspaceEntry(
-        name,
-        group,
-        Configuration.of(holders.isEmpty() ? turns : holders),
-        engineOf(name),
-        further == null ? Quota.NONE : Quota.of(further.quotaBytes()),
-        saved.limits(),
-        Placement.of(saved.replicas(), holders));
+            name,
+            group,
+            kindOf(name),
+            Configuration.of(holders.isEmpty() ? turns : holders),
+            engineOf(name),
+            TaggedSettings.of(quotaOf(name)),
+            Placement.of(replicas, holders),
+            false)
+        .updated(saved);
+  }
+
+  /// The backup of a cluster may have a copy of the znodes under any name. With a file of its own,
+  /// such a name is a mistake.
+  private KeyspaceEntry.Kind kindOf(String name) {
+    KeyspaceLoader.Content content = contents.get(name);
+    return settings.containsKey(name) && content != null && content.hasZnodes()
+        ? KeyspaceEntry.Kind.ZNODES
+        : KeyspaceEntry.Kind.ofNew(name);
+  }
+
+  /// The file of one keyspace has no quota. Znodes get the default one if that leaves them room.
+  private Quota quotaOf(String name) {
+    FurtherKeyspace further = settings.get(name);
+    if (further != null) {
+      return Quota.of(further.quotaBytes());
+    }
+    KeyspaceLoader.Content content = Objects.requireNonNull(contents.get(name));
+    if (!content.hasZnodes() || content.bytes() > Quota.DEFAULT.bytes() / 2) {
+      return Quota.NONE;
+    }
+    checksum.update("default quota".getBytes(UTF_8));
+    return Quota.DEFAULT;
   }
 
   private EngineName engineOf(String name) throws IOException {
@@ -416,8 +453,9 @@ public final class Restore {
     return new KeyspaceLoader(
         backup,
         name,
+        kindOf(name),
         backup.revisionAfter(addedRevisions) - backup.revision(),
-        holdsLeases && !name.equals(Keyspaces.OF_TREES),
+        holdsLeases && kindOf(name) == KeyspaceEntry.Kind.KEYS,
         isImport,
         observer,
         sum);

@@ -2,7 +2,7 @@ package io.quorate.server.backup;
 
 import io.quorate.backup.EtcdBackup;
 import io.quorate.backup.Origin;
-import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.cluster.KeyspaceEntry;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -25,7 +25,7 @@ public final class SavedKeyspaces {
     }
     return file.keyspaces().stream()
         .filter(each ->
-            each.isOf(source) || (each.origin().isEmpty() && source.equals(Keyspaces.DEFAULT)))
+            each.isOf(source) || (each.origin().isEmpty() && source.equals(KeyspaceEntry.DEFAULT)))
         .findFirst()
         .orElseThrow(() ->
             new IOException(

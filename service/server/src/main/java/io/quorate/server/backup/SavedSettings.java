@@ -4,8 +4,9 @@ import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
 import io.quorate.server.cluster.KeyspaceEntry;
-import io.quorate.server.cluster.KeyspaceLimits;
 import io.quorate.server.cluster.PlacementSettings;
+import io.quorate.server.cluster.TaggedSettings;
+import io.quorate.server.cluster.UntaggedSettings;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -13,31 +14,31 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// The settings in the backup of a cluster that etcd's format has no place for. They name no
-/// members, since a restored cluster has others.
+/// members, since a restored cluster has others. Earlier releases can read them unless a keyspace
+/// needs tags.
 ///
-/// @param keyspaces those with limits or a number of replicas, by name
-
-record SavedSettings(PlacementSettings placement, SortedMap<String, OfKeyspace> keyspaces) {
-  private static final int VERSION = 1;
+/// @param keyspaces those with settings, by name. The file has the quotas of further keyspaces
+///   elsewhere
+record SavedSettings(PlacementSettings placement, SortedMap<String, TaggedSettings> keyspaces) {
+  private static final int UNTAGGED = 1;
+  private static final int TAGGED = 2;
 
   static final SavedSettings NONE =
       new SavedSettings(PlacementSettings.DEFAULT, Collections.emptySortedMap());
 
-  /// @param replicas 0 for one on every member
-  record OfKeyspace(int replicas, KeyspaceLimits limits) {
-    static final OfKeyspace PLAIN = new OfKeyspace(0, KeyspaceLimits.NONE);
-  }
-
   static SavedSettings of(PlacementSettings placement, List<KeyspaceEntry> entries) {
-    SortedMap<String, OfKeyspace> keyspaces = new TreeMap<>();
-    entries.forEach(entry ->
-        keyspaces.put(entry.name(), new OfKeyspace(entry.placement().replicas(), entry.limits())));
-    keyspaces.values().removeIf(OfKeyspace.PLAIN::equals);
+    SortedMap<String, TaggedSettings> keyspaces = new TreeMap<>();
+    for (KeyspaceEntry entry : entries) {
+      keyspaces.put(
+          entry.name(),
+          entry.isDefault() ? entry.allSettings() : entry.allSettings().withoutQuota());
+    }
+    keyspaces.values().removeIf(TaggedSettings.NONE.withReplicas(0)::equals);
     return new SavedSettings(placement.withoutMembers(), keyspaces);
   }
 
-  OfKeyspace ofKeyspace(String name) {
-    return keyspaces.getOrDefault(name, OfKeyspace.PLAIN);
+  TaggedSettings ofKeyspace(String name) {
+    return keyspaces.getOrDefault(name, TaggedSettings.NONE);
   }
 
   /// Empty for a cluster that uses none of the settings.
@@ -45,9 +46,19 @@ record SavedSettings(PlacementSettings placement, SortedMap<String, OfKeyspace> 
     if (equals(NONE)) {
       return Bytes.EMPTY;
     }
-    Encoder out = new Encoder().u8(VERSION);
+    boolean isTagged =
+        keyspaces.keySet().stream()
+            .anyMatch(name ->
+                KeyspaceEntry.needsTags(name, KeyspaceEntry.Kind.ofNew(name), ofKeyspace(name)));
+    Encoder out = new Encoder().u8(isTagged ? TAGGED : UNTAGGED);
     placement.writeTo(out);
-    keyspaces.forEach((name, saved) -> saved.limits.writeTo(out.text(name).u32(saved.replicas)));
+    keyspaces.forEach((name, saved) -> {
+      if (isTagged) {
+        saved.writeTo(out.text(name));
+      } else {
+        UntaggedSettings.writeLimits(saved, out.text(name).u32(saved.replicas().orElse(0)));
+      }
+    });
     return out.toBytes();
   }
 
@@ -56,14 +67,19 @@ record SavedSettings(PlacementSettings placement, SortedMap<String, OfKeyspace> 
       return NONE;
     }
     Decoder<IOException> in = Decoder.of(encoded, IOException::new);
-    if (in.u8() != VERSION) {
+    int version = in.u8();
+    if (version != UNTAGGED && version != TAGGED) {
       throw new IOException(
           "the backup has settings of a later release; restore it with that release");
     }
     PlacementSettings placement = PlacementSettings.read(in);
-    SortedMap<String, OfKeyspace> keyspaces = new TreeMap<>();
+    SortedMap<String, TaggedSettings> keyspaces = new TreeMap<>();
     while (!in.atEnd()) {
-      keyspaces.put(in.text(), new OfKeyspace(in.u32(), KeyspaceLimits.read(in)));
+      keyspaces.put(
+          in.text(),
+          version == TAGGED
+              ? TaggedSettings.read(in)
+              : TaggedSettings.NONE.withReplicas(in.u32()).after(UntaggedSettings.readLimits(in)));
     }
     return new SavedSettings(placement, keyspaces);
   }

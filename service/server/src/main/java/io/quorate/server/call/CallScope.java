@@ -1,8 +1,8 @@
 package io.quorate.server.call;
 
 import io.grpc.Status;
-import io.quorate.server.auth.KeyspaceBinding;
-import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.user.KeyspaceBinding;
 import java.util.Optional;
 
 /// What confines a call to one keyspace. The member that has the client's connection decides it
@@ -19,7 +19,7 @@ public record CallScope(Optional<String> address, Optional<KeyspaceBinding> bind
 
   /// The keyspace of a call that names none.
   public String keyspace() {
-    return address.orElse(binding.map(KeyspaceBinding::keyspace).orElse(Keyspaces.DEFAULT));
+    return address.orElse(binding.map(KeyspaceBinding::keyspace).orElse(KeyspaceEntry.DEFAULT));
   }
 
   /// The group that must execute a request, or 0 for any. A bound caller only uses the group of its

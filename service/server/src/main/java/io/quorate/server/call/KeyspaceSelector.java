@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.bytes.ControlCharacters;
 import io.quorate.runtime.Outcome;
+import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
@@ -36,26 +37,26 @@ public final class KeyspaceSelector {
 
   private final Keyspaces keyspaces;
   private final SessionIds sessionIds;
+  private final ResponseHeader ids;
 
   /// @param sessionIds for the first session of a keyspace, which begins its history
-  public KeyspaceSelector(Keyspaces keyspaces, SessionIds sessionIds) {
+  /// @param ids of the cluster and this member
+  public KeyspaceSelector(Keyspaces keyspaces, SessionIds sessionIds, ResponseHeader ids) {
+    this.ids = ids;
     this.keyspaces = keyspaces;
     this.sessionIds = sessionIds;
   }
 
-  /// The keyspace of calls without a name, which every server hosts.
-  public Keyspace defaultKeyspace() {
-    return keyspaces.find(Keyspaces.DEFAULT).orElseThrow();
+  /// The keyspace of calls without a name; empty while it is being restored.
+  public Optional<Keyspace> defaultKeyspace() {
+    return keyspaces.findDefault();
   }
 
   /// The header of a response about the cluster, for a client of the keyspace with this name. Its
   /// term must be that keyspace's, or the client would see it fall. A member without a replica does
   /// not know it, and names none.
   public ResponseHeader clusterHeader(String name) {
-    return keyspaces
-        .find(name)
-        .map(Keyspace::header)
-        .orElseGet(() -> defaultKeyspace().header().toBuilder().clearRaftTerm().build());
+    return keyspaces.find(name).map(Keyspace::header).orElse(ids);
   }
 
   /// A handler that gets the selected keyspace.
@@ -180,7 +181,8 @@ public final class KeyspaceSelector {
   public <Q> Requests<Q> currentStream(
       StreamCall<Q, ?> client, Function<Keyspace, Requests<Q>> call) {
     StreamGroup group = client.head().stream();
-    boolean isCertain = client.keyspace().equals(Keyspaces.DEFAULT) || group.known() != ANY_GROUP;
+    boolean isCertain =
+        Catalogue.INITIAL.byName().containsKey(client.keyspace()) || group.known() != ANY_GROUP;
     return stream(
         client,
         group.known(),
@@ -270,7 +272,9 @@ public final class KeyspaceSelector {
   /// The error for a keyspace that [is being restored][KeyspaceEntry#isRestoring].
   public static Status restoring(String name) {
     return Status.UNAVAILABLE.withDescription(
-        "quorate: keyspace '%s' is closed until 'quorate keyspace restore' has filled it; if that is not running, run it, or drop the keyspace"
-            .formatted(name));
+        "quorate: keyspace '%s' is closed until 'quorate keyspace restore' has filled it; if that is not running, run it%s"
+            .formatted(
+                name,
+                Catalogue.INITIAL.byName().containsKey(name) ? "" : ", or drop the keyspace"));
   }
 }

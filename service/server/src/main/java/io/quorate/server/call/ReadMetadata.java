@@ -7,7 +7,7 @@ import static io.quorate.server.call.CallMetadata.key;
 import io.grpc.Metadata;
 import io.quorate.kv.session.SessionLevel;
 import io.quorate.runtime.Staleness;
-import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.keyspace.request.ReadOptions;
 import io.quorate.server.keyspace.request.SessionOptions;
 import io.quorate.server.keyspace.request.SessionToken;
@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// Transfers [ReadOptions] in gRPC metadata, which every etcd client can send and receive. The
 /// headers of a read may contain the largest allowed staleness and a minimum revision. The trailers
 /// of a read that is not linearizable contain its possible staleness. They also contain the group
-/// number of the keyspace, except for the default keyspace, which cannot be dropped. A transaction
-/// also asks for the history of the keyspace, with the same entry in the headers.
+/// number of the keyspace, unless it is as old as the cluster. A transaction also asks for the
+/// history of the keyspace, with the same entry in the headers.
 ///
 /// A session sends its consistency level and its token with each read and write, and receives the
 /// next token in the trailers.
@@ -126,7 +126,7 @@ final class ReadMetadata {
   /// Collects results of a service until the call ends, possibly on another thread.
   private static final class ReplyTrailers {
     private volatile @Nullable Staleness staleness;
-    private volatile long group = Keyspaces.DEFAULT_GROUP;
+    private volatile long group;
     private volatile long history;
     private volatile @Nullable SessionToken session;
 
@@ -151,7 +151,7 @@ final class ReadMetadata {
       if (next != null) {
         trailers.put(SESSION, next.text());
       }
-      if (group != Keyspaces.DEFAULT_GROUP) {
+      if (!Catalogue.isInitial(group)) {
         trailers.put(GROUP, Long.toUnsignedString(group));
       }
       if (history != 0) {

@@ -76,6 +76,8 @@ public final class AlarmRaiser {
 
   /// Submits the next change that is due, if any. Called periodically.
   public void reconcile(Problems now) {
+    refusalsHandled = Math.min(refusalsHandled, now.refusals); // a restored keyspace counts anew
+
     if (isBusy) {
       return;
     }

@@ -1,31 +1,77 @@
 package io.quorate.server.cluster;
 
+import io.quorate.protocol.Configuration;
+import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.KeyspaceAnswer.Refusal;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// All keyspaces except the default one at one point of the log, and the rules for changing them.
-/// Immutable.
+/// All groups of a cluster at one point of the log, and the rules for changing them. Immutable.
 ///
-/// @param byName the keyspaces
-/// @param lastGroup the highest group number that was ever assigned to a keyspace. Numbers are not
-///   reused, because a server that was offline may still store the group of a dropped keyspace
-public record Catalogue(SortedMap<String, KeyspaceEntry> byName, long lastGroup) {
-  /// Lower group numbers are reserved for the server's own groups.
-  public static final Catalogue EMPTY = new Catalogue(new TreeMap<>(), 999);
+/// Numbers of groups are not reused, because a server that was offline may still store the group of
+/// a dropped keyspace.
+public final class Catalogue {
+  public static final KeyspaceEntry CLUSTER_STATE =
+      initial("cluster state", 1, KeyspaceEntry.Kind.INTERNAL);
+
+  /// The default keyspace until it is updated or restored.
+  public static final KeyspaceEntry FIRST_KEYSPACE =
+      initial(KeyspaceEntry.DEFAULT, 2, KeyspaceEntry.Kind.KEYS);
+
+  public static final KeyspaceEntry DECISION_LOG =
+      initial("decision log", 3, KeyspaceEntry.Kind.INTERNAL);
+
+  /// Of a new cluster. The lower numbers are reserved for its initial groups.
+  public static final Catalogue INITIAL = new Catalogue(List.of(), 999);
 
   private static final long NUMBERS_OF_A_RESTORE = 1000;
 
-  /// Without keyspaces, for a cluster that is restored from a backup. Clients, and servers of the
-  /// former cluster, may know groups with the numbers from 1000 on. So these begin elsewhere.
+  private final Map<String, KeyspaceEntry> byName = new LinkedHashMap<>();
+  private final Map<Long, KeyspaceEntry> byGroup = new LinkedHashMap<>();
+  private final List<KeyspaceEntry> entries;
+  private final long lastGroup;
+
+  /// @param keyspaces a later one replaces an earlier one with its name, and the [#FIRST_KEYSPACE]
+  public Catalogue(List<KeyspaceEntry> keyspaces, long lastGroup) {
+    byName.put(FIRST_KEYSPACE.name(), FIRST_KEYSPACE);
+    keyspaces.stream()
+        .sorted(Comparator.comparing(KeyspaceEntry::name))
+        .forEach(entry -> byName.put(entry.name(), entry));
+    this.entries = List.copyOf(byName.values());
+    this.lastGroup = lastGroup;
+    Stream.concat(Stream.of(CLUSTER_STATE, DECISION_LOG), entries.stream())
+        .forEach(entry -> byGroup.put(entry.group(), entry));
+  }
+
+  private static KeyspaceEntry initial(String name, long group, KeyspaceEntry.Kind kind) {
+    return new KeyspaceEntry(
+        name,
+        group,
+        kind,
+        Configuration.UNKNOWN,
+        EngineName.RAFT,
+        TaggedSettings.NONE,
+        Placement.EVERYWHERE,
+        false);
+  }
+
+  /// See [KeyspaceEntry#isInitial].
+  public static boolean isInitial(long group) {
+    return group <= INITIAL.lastGroup;
+  }
+
+  /// With the initial groups, for a cluster that is restored from a backup. Clients, and servers of
+  /// the former cluster, may know groups with the numbers from 1000 on. So these begin elsewhere.
   ///
   /// Founders compute this without communication, so they use what all of them know. Thus a cluster
   /// that is restored again from the same backup, with the same members and token, gets the same
@@ -35,43 +81,64 @@ public record Catalogue(SortedMap<String, KeyspaceEntry> byName, long lastGroup)
   /// @param checksum of the backup
   public static Catalogue ofRestored(long cluster, long checksum) {
     long begin = (1 + ((cluster ^ checksum) & 0xffffff)) * NUMBERS_OF_A_RESTORE;
-    return new Catalogue(new TreeMap<>(), EMPTY.lastGroup + begin);
+    return new Catalogue(List.of(), INITIAL.lastGroup + begin);
   }
 
-  public Catalogue {
-    byName = Collections.unmodifiableSortedMap(new TreeMap<>(byName));
+  /// The highest number that was ever assigned to a group.
+  public long lastGroup() {
+    return lastGroup;
   }
 
-  /// The keyspaces, sorted by name.
+  /// The keyspaces: the default one, then the others by name.
   public List<KeyspaceEntry> entries() {
-    return List.copyOf(byName.values());
+    return entries;
   }
 
-  /// The keyspace that a group stores. Takes time in proportion to the number of keyspaces.
+  /// The [#entries] after the default one.
+  public List<KeyspaceEntry> furtherEntries() {
+    return entries.subList(1, entries.size());
+  }
+
+  /// The cluster state, the decision log, then the [#entries].
+  public List<KeyspaceEntry> groups() {
+    return List.copyOf(byGroup.values());
+  }
+
+  /// The keyspaces, in the order of the [#entries].
+  public Map<String, KeyspaceEntry> byName() {
+    return Collections.unmodifiableMap(byName);
+  }
+
   public Optional<KeyspaceEntry> ofGroup(long group) {
-    return byName.values().stream().filter(entry -> entry.group() == group).findFirst();
+    return Optional.ofNullable(byGroup.get(group));
   }
 
-  /// Whether this is the group of a dropped keyspace.
+  private Optional<KeyspaceEntry> keyspaceOf(long group) {
+    return ofGroup(group).filter(entry -> entry.keyspace().isPresent());
+  }
+
+  /// Whether this is the group of a keyspace that was dropped or replaced.
   public boolean hasDropped(long group) {
-    return group > EMPTY.lastGroup && group <= lastGroup && ofGroup(group).isEmpty();
+    return (group == FIRST_KEYSPACE.group() || (!isInitial(group) && group <= lastGroup))
+        && !byGroup.containsKey(group);
   }
 
   /// The groups that were dropped after an earlier catalogue, even if that did not list them yet.
   ///
-  /// @param knownDrop a group of this cluster that was dropped. A catalogue does not store its
-  ///   first number, which is a multiple of 1,000, so that is derived from the lowest known group
+  /// @param knownDrop a group of this cluster that was dropped, and is not initial. A catalogue
+  ///   does not store its first number, which is a multiple of 1,000, so that is derived from the
+  ///   lowest known group
   public LongStream droppedSince(Catalogue earlier, OptionalLong knownDrop) {
-    TreeSet<Long> present = new TreeSet<>();
-    byName.values().forEach(entry -> present.add(entry.group()));
     long lowest =
-        Math.min(
-            present.isEmpty() ? lastGroup + 1 : present.first(), knownDrop.orElse(lastGroup + 1));
+        LongStream.concat(knownDrop.stream(), entries.stream().mapToLong(KeyspaceEntry::group))
+            .filter(group -> !isInitial(group))
+            .min()
+            .orElse(lastGroup + 1);
     long first = Math.max(lowest - lowest % NUMBERS_OF_A_RESTORE, earlier.lastGroup + 1);
     return LongStream.concat(
             earlier.byName.values().stream().mapToLong(KeyspaceEntry::group),
             LongStream.rangeClosed(first, lastGroup))
-        .filter(group -> !present.contains(group));
+        .filter(group -> !byGroup.containsKey(group));
   }
 
   /// The refusal of a command, or the keyspace as the command creates, changes or drops it.
@@ -79,22 +146,22 @@ public record Catalogue(SortedMap<String, KeyspaceEntry> byName, long lastGroup)
   /// @param members of the cluster
   KeyspaceAnswer answer(KeyspaceCommand command, List<NodeId> members) {
     return switch (command) {
-      case KeyspaceCommand.Create create -> created(create, members);
+      case KeyspaceCommand.Create create -> created(create, Optional.empty(), members);
       case KeyspaceCommand.Drop(var name, var group) ->
           changed(
               Optional.ofNullable(byName.get(name))
+                  .filter(entry -> !entry.isDefault())
                   .filter(entry -> group.orElse(entry.group()) == entry.group()));
       case KeyspaceCommand.BeginRestore(var formerGroup, var create) -> {
-        KeyspaceAnswer answer =
-            ofGroup(formerGroup).map(this::without).orElse(this).created(create, members);
+        KeyspaceAnswer answer = created(create, keyspaceOf(formerGroup), members);
         yield answer instanceof KeyspaceAnswer.Changed(var entry)
             ? new KeyspaceAnswer.Changed(entry.withRestoring(true))
             : answer;
       }
       case KeyspaceCommand.EndRestore(var group) ->
-          changed(ofGroup(group).map(entry -> entry.withRestoring(false)));
+          changed(keyspaceOf(group).map(entry -> entry.withRestoring(false)));
       case KeyspaceCommand.Update(var group, var settings) ->
-          changed(ofGroup(group).map(entry -> updated(entry, settings)));
+          changed(keyspaceOf(group).map(entry -> entry.updated(settings)));
       case KeyspaceCommand.Move(var group, var version, var targets) ->
           members.containsAll(targets)
               ? placed(group, version, placement -> placement.movedTo(targets, members))
@@ -104,27 +171,21 @@ public record Catalogue(SortedMap<String, KeyspaceEntry> byName, long lastGroup)
     };
   }
 
-  private KeyspaceAnswer created(KeyspaceCommand.Create create, List<NodeId> members) {
+  private KeyspaceAnswer created(
+      KeyspaceCommand.Create create, Optional<KeyspaceEntry> replaced, List<NodeId> members) {
     if (create.checked() && !members.containsAll(create.founders().voters())) {
       return Refusal.FOUNDERS_CHANGED;
-    } else if (byName.containsKey(create.name())) {
+    } else if (byName.containsKey(create.name())
+        && replaced.filter(former -> former.name().equals(create.name())).isEmpty()) {
       return Refusal.EXISTS;
     }
-    return byName.size() < create.keyspacesMax()
+    return furtherEntries().size() - replaced.stream().count() < create.keyspacesMax()
         ? new KeyspaceAnswer.Changed(create.entry(lastGroup + 1))
         : Refusal.TOO_MANY;
   }
 
-  private static KeyspaceEntry updated(KeyspaceEntry entry, List<KeyspaceSetting> settings) {
-    KeyspaceEntry updated = entry;
-    for (KeyspaceSetting setting : settings) {
-      updated = setting.applyTo(updated);
-    }
-    return updated;
-  }
-
   private KeyspaceAnswer placed(long group, long expectedVersion, UnaryOperator<Placement> change) {
-    Optional<KeyspaceEntry> found = ofGroup(group);
+    Optional<KeyspaceEntry> found = ofGroup(group).filter(entry -> !entry.isInitial());
     return found.isPresent() && found.get().placement().version() != expectedVersion
         ? Refusal.PLACEMENT_CHANGED
         : changed(found.map(entry -> entry.withPlacement(change.apply(entry.placement()))));
@@ -136,14 +197,30 @@ public record Catalogue(SortedMap<String, KeyspaceEntry> byName, long lastGroup)
 
   /// Adds a keyspace, or replaces the one with the same name.
   public Catalogue with(KeyspaceEntry entry) {
-    SortedMap<String, KeyspaceEntry> next = new TreeMap<>(byName);
-    next.put(entry.name(), entry);
-    return new Catalogue(next, Math.max(lastGroup, entry.group()));
+    return new Catalogue(
+        Stream.concat(entries.stream(), Stream.of(entry)).toList(),
+        Math.max(lastGroup, entry.group()));
   }
 
   Catalogue without(KeyspaceEntry entry) {
-    SortedMap<String, KeyspaceEntry> next = new TreeMap<>(byName);
-    next.remove(entry.name());
-    return new Catalogue(next, lastGroup);
+    return new Catalogue(
+        entries.stream().filter(each -> each.group() != entry.group()).toList(), lastGroup);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Catalogue that
+        && lastGroup == that.lastGroup
+        && entries.equals(that.entries);
+  }
+
+  @Override
+  public int hashCode() {
+    return entries.hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return entries.toString();
   }
 }

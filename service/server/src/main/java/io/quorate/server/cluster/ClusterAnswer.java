@@ -1,7 +1,5 @@
 package io.quorate.server.cluster;
 
-import io.quorate.server.auth.AuthAnswer;
-
 /// The result of a command to [ClusterState].
 public sealed interface ClusterAnswer
     permits MemberAnswer,

@@ -3,7 +3,6 @@ package io.quorate.server.cluster;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
-import io.quorate.server.auth.AuthCommand;
 import java.io.IOException;
 
 /// A command to [ClusterState].

@@ -8,11 +8,7 @@ import io.quorate.runtime.StateFiles;
 import io.quorate.runtime.StateMachine;
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.runtime.version.Format;
-import io.quorate.server.auth.AuthAnswer;
-import io.quorate.server.auth.AuthCommand;
-import io.quorate.server.auth.AuthFormat;
-import io.quorate.server.auth.AuthState;
-import io.quorate.server.auth.KeyspaceBinding;
+import io.quorate.server.cluster.user.KeyspaceBinding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -45,13 +41,16 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   /// archives.
   private static final int VERSION_WITH_TIMELINE = 7;
 
+  /// The format of snapshots whose catalogue is [CatalogueFormat#TAGGED].
+  private static final int VERSION_WITH_TAGS = 8;
+
   /// Where the log of a restored cluster begins.
   public static final long FIRST_INDEX = 1;
 
   /// Read by any thread, like the following fields.
   private volatile MemberList memberList = MemberList.EMPTY;
 
-  private volatile Catalogue catalogue = Catalogue.EMPTY;
+  private volatile Catalogue catalogue = Catalogue.INITIAL;
   private volatile AlarmList alarms = AlarmList.EMPTY;
   private volatile AuthState auth = AuthState.INITIAL;
   private volatile PlacementSettings placementSettings = PlacementSettings.DEFAULT;
@@ -101,6 +100,13 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     return Format.MEMBERS_AND_KEYSPACES.newestAt(version) >= VERSION_WITH_TIMELINE;
   }
 
+  /// Whether all members know tagged settings, and can replace the default keyspace and znodes, at
+  /// this cluster version.
+  @SuppressWarnings("exports") // only this module submits such commands
+  public static boolean supportsTags(ClusterVersion version) {
+    return Format.MEMBERS_AND_KEYSPACES.newestAt(version) >= VERSION_WITH_TAGS;
+  }
+
   /// A random number that identifies the time between two recoveries. Every restore of the cluster,
   /// quorum recovery and resumption from older copies begins another timeline. 0 until the first
   /// one has begun. Thread-safe.
@@ -119,11 +125,9 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     return timeline != 0 || !usedRevisions.equals(UsedRevisions.NONE);
   }
 
-  /// The names of all keyspaces, with the default one.
+  /// The names of all keyspaces.
   public Set<String> keyspaceNames() {
-    Set<String> names = new TreeSet<>(catalogue.byName().keySet());
-    names.add(KeyspaceEntry.DEFAULT);
-    return names;
+    return new TreeSet<>(catalogue.byName().keySet());
   }
 
   /// The ids of [#members].
@@ -201,13 +205,12 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
             .anyMatch(each -> each.replicas() > 0 || each.isMoving() || !each.isEverywhere());
   }
 
-  /// Whether only the [PlacementSettings#voters] should vote in a group. Thread-safe.
+  /// See [KeyspaceEntry#limitsVoters]. Thread-safe.
   public boolean limitsVotersOf(long group) {
-    if (placementSettings.voters().isEmpty()) {
-      return false;
-    }
-    KeyspaceEntry trees = catalogue.byName().get(KeyspaceEntry.OF_TREES);
-    return group <= Catalogue.EMPTY.lastGroup() || (trees != null && trees.group() == group);
+    return catalogue
+        .ofGroup(group)
+        .filter(entry -> entry.limitsVoters(placementSettings))
+        .isPresent();
   }
 
   /// What archivers have reported. Thread-safe.
@@ -406,9 +409,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   }
 
   private Optional<String> nameOf(long group) {
-    return group == KeyspaceEntry.DEFAULT_GROUP
-        ? Optional.of(KeyspaceEntry.DEFAULT)
-        : catalogue.ofGroup(group).map(KeyspaceEntry::name);
+    return catalogue.ofGroup(group).flatMap(KeyspaceEntry::keyspace);
   }
 
   private PlacementAnswer apply(PlacementCommand command) {
@@ -450,12 +451,16 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   }
 
   private int snapshotFormat() {
+    CatalogueFormat needed = CatalogueFormat.of(catalogue);
+    if (needed == CatalogueFormat.TAGGED) {
+      return VERSION_WITH_TAGS;
+    }
     if (tracksRevisions()) {
       return VERSION_WITH_TIMELINE;
     }
     if (!placementSettings.equals(PlacementSettings.DEFAULT)
         || auth.hasBindings()
-        || catalogue.byName().values().stream().anyMatch(KeyspaceEntry::hasLimitsOrPlacement)) {
+        || needed == CatalogueFormat.PLACED) {
       return VERSION_WITH_PLACEMENT;
     }
     return hasUsersOrAlarms() ? VERSION_WITH_USERS : MemberFormat.VERSION;
@@ -482,17 +487,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
       for (long id : now.removed()) {
         out.u64(id);
       }
-      out.u64(keyspaces.lastGroup()).u32(keyspaces.byName().size());
-      for (KeyspaceEntry entry : keyspaces.entries()) {
-        out.text(entry.name()).u64(entry.group());
-        KeyspaceCommand.writeFounders(entry.founders(), out);
-        out.u8(KeyspaceCommand.number(entry.engine())).u64(entry.quota().number());
-        if (format >= VERSION_WITH_PLACEMENT) {
-          entry.limits().writeTo(out);
-          entry.placement().writeTo(out);
-          out.flag(entry.isRestoring());
-        }
-      }
+      catalogueFormat(format).write(keyspaces, out);
       if (format >= VERSION_WITH_USERS) {
         activeAlarms.writeTo(out);
         AuthFormat.write(users, out);
@@ -515,10 +510,9 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   public Runnable load(InputStream stream) throws IOException {
     Decoder<IOException> in = Decoder.of(stream);
     int format = in.u8();
-    if (format < MemberFormat.VERSION || format > VERSION_WITH_TIMELINE) {
+    if (format < MemberFormat.VERSION || format > VERSION_WITH_TAGS) {
       throw new IOException(
-          "unknown format version %d, expected at most %d"
-              .formatted(format, VERSION_WITH_TIMELINE));
+          "unknown format version %d, expected at most %d".formatted(format, VERSION_WITH_TAGS));
     }
     long version = in.u64();
     SortedMap<Long, Member> members = new TreeMap<>(Long::compareUnsigned);
@@ -529,7 +523,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     }
     MemberList loadedMembers = new MemberList(members, removed, version);
     boolean hasPlacement = format >= VERSION_WITH_PLACEMENT;
-    Catalogue loadedCatalogue = readCatalogue(in, hasPlacement);
+    Catalogue loadedCatalogue = catalogueFormat(format).read(in);
     boolean hasUsers = format >= VERSION_WITH_USERS;
     AlarmList loadedAlarms = hasUsers ? AlarmList.read(in) : AlarmList.EMPTY;
     AuthState unbound = hasUsers ? AuthFormat.read(in) : AuthState.INITIAL;
@@ -558,23 +552,10 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     };
   }
 
-  private static Catalogue readCatalogue(Decoder<IOException> in, boolean hasPlacement)
-      throws IOException {
-    long lastGroup = in.u64();
-    SortedMap<String, KeyspaceEntry> byName = new TreeMap<>();
-    for (int count = in.u32(); count > 0; count--) {
-      KeyspaceEntry entry =
-          new KeyspaceEntry(
-              in.text(),
-              in.u64(),
-              KeyspaceCommand.readFounders(in),
-              KeyspaceCommand.engine(in.u8()),
-              Quota.of(in.u64()),
-              hasPlacement ? KeyspaceLimits.read(in) : KeyspaceLimits.NONE,
-              hasPlacement ? Placement.read(in) : Placement.EVERYWHERE,
-              hasPlacement && in.flag());
-      byName.put(entry.name(), entry);
+  private static CatalogueFormat catalogueFormat(int format) {
+    if (format >= VERSION_WITH_TAGS) {
+      return CatalogueFormat.TAGGED;
     }
-    return new Catalogue(byName, lastGroup);
+    return format >= VERSION_WITH_PLACEMENT ? CatalogueFormat.PLACED : CatalogueFormat.PLAIN;
   }
 }

@@ -8,13 +8,13 @@ import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import java.io.IOException;
 import java.util.Collections;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
 /// A command that changes the keyspaces in [ClusterState]. [Update], [Move], [Settle], and [Create]
-/// with limits or a placement, may be submitted only if [ClusterState#supportsPlacement].
+/// with limits or a placement, may be submitted only if [ClusterState#supportsPlacement]. Those
+/// that [need tags][KeyspaceEntry#needsTags] may be submitted only if [ClusterState#supportsTags].
 public sealed interface KeyspaceCommand extends ClusterCommand {
   /// @param founders the first members of the group
   /// @param keyspacesMax largest number of keyspaces, including this one but not the default one
@@ -23,14 +23,18 @@ public sealed interface KeyspaceCommand extends ClusterCommand {
   ///   [io.quorate.runtime.codec.PeerMessage.Version#CHECKED_KEYSPACES], since those do not check
   record Create(
       String name,
+      KeyspaceEntry.Kind kind,
       Configuration founders,
       EngineName engine,
-      Quota quota,
+      TaggedSettings settings,
       int keyspacesMax,
       boolean checked,
-      KeyspaceLimits limits,
       Placement placement)
       implements KeyspaceCommand {
+    public Create {
+      settings = TaggedSettings.NONE.after(settings.withoutReplicas());
+    }
+
     /// Creates a keyspace on every member, whose only limit is its quota.
     public Create(
         String name,
@@ -41,31 +45,76 @@ public sealed interface KeyspaceCommand extends ClusterCommand {
         boolean checked) {
       this(
           name,
+          KeyspaceEntry.Kind.ofNew(name),
           founders,
           engine,
-          quota,
+          TaggedSettings.of(quota),
           keyspacesMax,
           checked,
-          KeyspaceLimits.NONE,
           Placement.EVERYWHERE);
     }
 
     KeyspaceEntry entry(long group) {
-      return new KeyspaceEntry(name, group, founders, engine, quota, limits, placement);
+      return new KeyspaceEntry(name, group, kind, founders, engine, settings, placement, false);
+    }
+
+    private int number() {
+      if (KeyspaceEntry.needsTags(name, kind, settings)) {
+        return CREATE_TAGGED;
+      }
+      return settings.hasOnlyQuota() && placement.equals(Placement.EVERYWHERE)
+          ? CREATE
+          : CREATE_PLACED;
     }
 
     private void writeTo(Encoder out) {
-      boolean isPlain =
-          limits.equals(KeyspaceLimits.NONE) && placement.equals(Placement.EVERYWHERE);
-      out.u8(isPlain ? CREATE : CREATE_PLACED).text(name);
-      writeFounders(founders, out);
-      out.u8(number(engine)).u64(quota.number()).u32(keyspacesMax);
-      if (!isPlain) {
-        limits.writeTo(out.flag(checked));
+      int number = number();
+      writeFounders(founders, out.u8(number).text(name));
+      out.u8(KeyspaceCommand.number(engine));
+      if (number == CREATE_TAGGED) {
+        kind.writeTo(out);
+        settings.writeTo(out);
+        placement.writeTo(out.u32(keyspacesMax).flag(checked));
+        return;
+      }
+      out.u64(settings.quota().orElse(Quota.DEFAULT).number()).u32(keyspacesMax);
+      if (number == CREATE_PLACED) {
+        UntaggedSettings.writeLimits(settings, out.flag(checked));
         placement.writeTo(out);
       } else if (checked) {
         out.flag(true);
       }
+    }
+
+    private static Create read(int number, Decoder<IOException> in) throws IOException {
+      String name = in.text();
+      Configuration founders = readFounders(in);
+      EngineName engine = KeyspaceCommand.engine(in.u8());
+      if (number == CREATE_TAGGED) {
+        return new Create(
+            name,
+            KeyspaceEntry.Kind.read(in),
+            founders,
+            engine,
+            TaggedSettings.read(in),
+            in.u32(),
+            in.flag(),
+            Placement.read(in));
+      }
+      Quota quota = Quota.of(in.u64());
+      Create plain =
+          new Create(name, founders, engine, quota, in.u32(), !in.atEnd() && in.u8() != 0);
+      return number == CREATE
+          ? plain
+          : new Create(
+              name,
+              plain.kind,
+              founders,
+              engine,
+              UntaggedSettings.readLimits(in).withQuota(quota),
+              plain.keyspacesMax,
+              plain.checked,
+              Placement.read(in));
     }
   }
 
@@ -78,11 +127,9 @@ public sealed interface KeyspaceCommand extends ClusterCommand {
   /// Opens a restored keyspace to clients.
   record EndRestore(long group) implements KeyspaceCommand {}
 
-  record Update(long group, List<KeyspaceSetting> settings) implements KeyspaceCommand {
-    public Update {
-      settings = List.copyOf(settings);
-    }
-  }
+  /// Names only the settings that it changes, so concurrent updates of different ones do not undo
+  /// each other.
+  record Update(long group, TaggedSettings change) implements KeyspaceCommand {}
 
   /// Begins a move of a keyspace, or redirects the running one.
   ///
@@ -120,6 +167,8 @@ public sealed interface KeyspaceCommand extends ClusterCommand {
   int SETTLE = FIRST_KIND + 5;
   int BEGIN_RESTORE = FIRST_KIND + 6;
   int END_RESTORE = FIRST_KIND + 7;
+  int CREATE_TAGGED = FIRST_KIND + 8;
+  int UPDATE_TAGGED = FIRST_KIND + 9;
 
   @Override
   default Bytes encode() {
@@ -130,8 +179,11 @@ public sealed interface KeyspaceCommand extends ClusterCommand {
       case BeginRestore(var formerGroup, var create) ->
           create.writeTo(out.u8(BEGIN_RESTORE).u64(formerGroup));
       case EndRestore(var group) -> out.u8(END_RESTORE).u64(group);
-      case Update(var group, var settings) ->
-          KeyspaceSetting.write(settings, out.u8(UPDATE).u64(group));
+      case Update(var group, var change)
+          when Catalogue.isInitial(group) || !UntaggedSettings.canHold(change) ->
+          change.writeTo(out.u8(UPDATE_TAGGED).u64(group));
+      case Update(var group, var change) ->
+          UntaggedSettings.writeChange(change, out.u8(UPDATE).u64(group));
       case Move(var group, var version, var members) ->
           MemberFormat.writeIds(members, out.u8(MOVE).u64(group).u64(version));
       case Settle(var group, var version, var index) ->
@@ -149,16 +201,7 @@ public sealed interface KeyspaceCommand extends ClusterCommand {
   /// @throws IOException if the bytes are not a valid command of this kind
   static KeyspaceCommand decode(int kind, Decoder<IOException> in) throws IOException {
     return switch (kind) {
-      case CREATE, CREATE_PLACED ->
-          new Create(
-              in.text(),
-              readFounders(in),
-              engine(in.u8()),
-              Quota.of(in.u64()),
-              in.u32(),
-              !in.atEnd() && in.u8() != 0,
-              kind == CREATE ? KeyspaceLimits.NONE : KeyspaceLimits.read(in),
-              kind == CREATE ? Placement.EVERYWHERE : Placement.read(in));
+      case CREATE, CREATE_PLACED, CREATE_TAGGED -> Create.read(kind, in);
       case BEGIN_RESTORE -> {
         long formerGroup = in.u64();
         if (decode(in.u8(), in) instanceof Create create) {
@@ -167,7 +210,8 @@ public sealed interface KeyspaceCommand extends ClusterCommand {
         throw new IOException("a restore creates no keyspace");
       }
       case END_RESTORE -> new EndRestore(in.u64());
-      case UPDATE -> new Update(in.u64(), KeyspaceSetting.read(in));
+      case UPDATE -> new Update(in.u64(), UntaggedSettings.readChange(in));
+      case UPDATE_TAGGED -> new Update(in.u64(), TaggedSettings.read(in));
       case MOVE -> new Move(in.u64(), in.u64(), MemberFormat.readIds(in));
       case SETTLE -> new Settle(in.u64(), in.u64(), in.u64());
       case DROP ->

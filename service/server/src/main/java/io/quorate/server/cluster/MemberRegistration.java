@@ -4,8 +4,6 @@ import io.quorate.bytes.Backoff;
 import io.quorate.bytes.system.Retry;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.Outcome;
-import io.quorate.server.auth.AuthCommand;
-import io.quorate.server.auth.AuthState;
 import io.quorate.transaction.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -11,7 +11,6 @@ import io.quorate.server.cluster.AlarmList.Alarm;
 import io.quorate.server.cluster.MemberAnswer;
 import io.quorate.server.guard.Alarms;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.rpc.Reply;
 import java.util.Collection;
 import java.util.List;
@@ -61,7 +60,7 @@ final class AlarmRequests {
   }
 
   private void change(AlarmRequest request, boolean active, Reply<AlarmResponse> reply) {
-    if (keyspace.entry().group() != Keyspaces.DEFAULT_GROUP) {
+    if (!keyspace.entry().isDefault()) {
       if (active) {
         reply.fail(ONLY_IN_DEFAULT);
       } else {

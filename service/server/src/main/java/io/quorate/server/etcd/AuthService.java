@@ -46,19 +46,10 @@ import io.quorate.runtime.Outcome;
 import io.quorate.server.audit.AuditLine;
 import io.quorate.server.auth.Access;
 import io.quorate.server.auth.Access.General;
-import io.quorate.server.auth.AuthAnswer;
-import io.quorate.server.auth.AuthCommand;
 import io.quorate.server.auth.AuthErrors;
-import io.quorate.server.auth.AuthFormat;
-import io.quorate.server.auth.AuthState;
 import io.quorate.server.auth.AuthStore;
 import io.quorate.server.auth.Authorization;
-import io.quorate.server.auth.KeyRange;
-import io.quorate.server.auth.KeyspaceBinding;
 import io.quorate.server.auth.Logins;
-import io.quorate.server.auth.Permission;
-import io.quorate.server.auth.Role;
-import io.quorate.server.auth.User;
 import io.quorate.server.call.ApiMethod;
 import io.quorate.server.call.Audit;
 import io.quorate.server.call.Call;
@@ -68,8 +59,16 @@ import io.quorate.server.call.KeyspaceSelector;
 import io.quorate.server.call.Reach;
 import io.quorate.server.call.Repeat;
 import io.quorate.server.call.UnaryCall;
+import io.quorate.server.cluster.AuthAnswer;
+import io.quorate.server.cluster.AuthCommand;
+import io.quorate.server.cluster.AuthFormat;
+import io.quorate.server.cluster.AuthState;
 import io.quorate.server.cluster.FeatureSupport;
-import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.cluster.user.KeyRange;
+import io.quorate.server.cluster.user.KeyspaceBinding;
+import io.quorate.server.cluster.user.Permission;
+import io.quorate.server.cluster.user.Role;
+import io.quorate.server.cluster.user.User;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.RequestMapper;
@@ -111,24 +110,21 @@ final class AuthService {
       Status.INVALID_ARGUMENT.withDescription(
           "quorate: hashedPassword is not a hash of bcrypt in base64");
 
-  private final Keyspace keyspace;
   private final KeyspaceSelector selector;
   private final AuthStore users;
   private final Logins logins;
   private final FeatureSupport support;
   private final Executor answers;
 
-  /// @param keyspace the default keyspace
   /// @param support whether all members know users
   /// @param answers creates tokens
   AuthService(
-      Keyspace keyspace,
       KeyspaceSelector selector,
       AuthStore users,
       Logins logins,
       FeatureSupport support,
       Executor answers) {
-    this.keyspace = keyspace;
+
     this.selector = selector;
     this.users = users;
     this.logins = logins;
@@ -278,7 +274,10 @@ final class AuthService {
     ResponseHeader header = selector.clusterHeader(call.keyspace());
     return call.scope().isConfined()
         ? header
-        : header.toBuilder().setRevision(keyspace.changes().revision()).build();
+        : header.toBuilder()
+            .setRevision(
+                selector.defaultKeyspace().map(found -> found.changes().revision()).orElse(0L))
+            .build();
   }
 
   /// Answers from the current users.

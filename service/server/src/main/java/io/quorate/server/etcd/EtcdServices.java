@@ -20,10 +20,8 @@ import java.util.stream.Stream;
 ///
 /// @param watches etcd's `Watch` service
 public record EtcdServices(List<ApiMethod<?, ?>> methods, WatchService watches) {
-  /// @param keyspace the default keyspace
   /// @param workers run tasks that take long
   public static EtcdServices of(
-      Keyspace keyspace,
       HostedKeyspaces keyspaces,
       KeyspaceSelector selector,
       Membership membership,
@@ -49,8 +47,7 @@ public record EtcdServices(List<ApiMethod<?, ?>> methods, WatchService watches) 
                 workers,
                 keyspaces.scheduler());
     AuthService auth =
-        new AuthService(
-            keyspace, selector, users, logins, keyspaces.userSupport(), workers.answers());
+        new AuthService(selector, users, logins, keyspaces.userSupport(), workers.answers());
     List<ApiMethod<?, ?>> methods =
         Stream.<List<ApiMethod<?, ?>>>of(
                 HealthService.methods(),

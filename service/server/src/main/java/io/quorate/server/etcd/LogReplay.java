@@ -31,16 +31,16 @@ import io.quorate.bytes.Encoder;
 import io.quorate.kv.Command;
 import io.quorate.kv.state.KvStore;
 import io.quorate.server.auth.Access;
-import io.quorate.server.auth.AuthCommand;
-import io.quorate.server.auth.AuthState;
 import io.quorate.server.auth.Authorization;
-import io.quorate.server.auth.KeyRange;
 import io.quorate.server.auth.UserRights;
 import io.quorate.server.backup.LaterChanges;
 import io.quorate.server.call.Effect;
 import io.quorate.server.call.Work;
+import io.quorate.server.cluster.AuthCommand;
+import io.quorate.server.cluster.AuthState;
+import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.user.KeyRange;
 import io.quorate.server.guard.RequiredAccess;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.request.ReadOptions;
 import io.quorate.server.rpc.RequestMapper;
 import java.io.IOException;
@@ -161,7 +161,7 @@ public final class LogReplay implements LaterChanges {
                   && keys.attached().stream()
                       .map(each -> store.keysOf(each.lease().orElseThrow()))
                       .flatMap(attached -> StreamSupport.stream(attached.spliterator(), false))
-                      .map(key -> KeyRange.oneKey(Keyspaces.DEFAULT, key))
+                      .map(key -> KeyRange.oneKey(KeyspaceEntry.DEFAULT, key))
                       .allMatch(rights::mayWrite);
           default -> true;
         };
@@ -170,10 +170,10 @@ public final class LogReplay implements LaterChanges {
   /// Compactions and alarms were checked before they were logged.
   private static Access access(MessageLite message) {
     return switch (message) {
-      case PutRequest put -> RequiredAccess.put(put, Keyspaces.DEFAULT);
-      case DeleteRangeRequest delete -> RequiredAccess.delete(delete, Keyspaces.DEFAULT);
-      case TxnRequest txn -> RequiredAccess.txn(txn, Keyspaces.DEFAULT);
-      case LeaseRevokeRequest revoke -> RequiredAccess.revoke(revoke, Keyspaces.DEFAULT);
+      case PutRequest put -> RequiredAccess.put(put, KeyspaceEntry.DEFAULT);
+      case DeleteRangeRequest delete -> RequiredAccess.delete(delete, KeyspaceEntry.DEFAULT);
+      case TxnRequest txn -> RequiredAccess.txn(txn, KeyspaceEntry.DEFAULT);
+      case LeaseRevokeRequest revoke -> RequiredAccess.revoke(revoke, KeyspaceEntry.DEFAULT);
       case LeaseGrantRequest _, CompactionRequest _, AlarmRequest _ -> Access.General.ANYBODY;
       default -> Access.General.ROOT;
     };
@@ -222,7 +222,7 @@ public final class LogReplay implements LaterChanges {
   }
 
   private static KeyRange range(ByteString key, ByteString end) {
-    return new KeyRange(Keyspaces.DEFAULT, RequestMapper.bytes(key), RequestMapper.bytes(end));
+    return new KeyRange(KeyspaceEntry.DEFAULT, RequestMapper.bytes(key), RequestMapper.bytes(end));
   }
 
   /// From etcd 3.5 on, the log has hashes. For an earlier password, each member of a new cluster

@@ -12,7 +12,6 @@ import io.quorate.kv.watch.WatchStream;
 import io.quorate.kv.watch.Watchers;
 import io.quorate.server.call.CallHead;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.metrics.CallCounts;
 import io.quorate.server.rpc.Answers;
 import io.quorate.server.rpc.Errors;
@@ -112,9 +111,7 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
   public void request(io.quorate.api.etcd.WatchRequest request, Runnable next) {
     long first = request.getCreateRequest().getStartRevision();
     boolean isOfHistory = knownHistory != 0 && first > 0;
-    boolean isWithin =
-        keyspace.entry().group() == Keyspaces.DEFAULT_GROUP
-            || first <= keyspace.changes().revision() + 1;
+    boolean isWithin = keyspace.entry().isDefault() || first <= keyspace.changes().revision() + 1;
     if (isWithin && !isOfHistory) {
       execute(request, NOT_COMPACTED, next);
       return;

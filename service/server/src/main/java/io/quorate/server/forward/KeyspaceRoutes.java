@@ -129,18 +129,14 @@ public final class KeyspaceRoutes {
 
   /// Whether every member serves the keyspace.
   boolean isEverywhere(String name) {
-    if (name.equals(Keyspaces.DEFAULT)) {
-      return true;
-    }
+
     KeyspaceEntry entry = catalogue().byName().get(name);
     return entry != null && !isPlaced(entry);
   }
 
   /// Whether a newer catalogue may have a keyspace with this name, which this member's lacks.
   boolean isUnlisted(String name) {
-    return !name.equals(Keyspaces.DEFAULT)
-        && !catalogue().byName().containsKey(name)
-        && KeyspaceEntry.isName(name);
+    return !catalogue().byName().containsKey(name) && KeyspaceEntry.isName(name);
   }
 
   /// The client URLs of the member to call first.
@@ -161,7 +157,7 @@ public final class KeyspaceRoutes {
   }
 
   private @Nullable KeyspaceEntry placed(String name) {
-    KeyspaceEntry entry = name.equals(Keyspaces.DEFAULT) ? null : catalogue().byName().get(name);
+    KeyspaceEntry entry = catalogue().byName().get(name);
     return entry != null && isPlaced(entry) ? entry : null;
   }
 

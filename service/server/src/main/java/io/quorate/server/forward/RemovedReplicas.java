@@ -15,7 +15,7 @@ import java.util.Set;
 public final class RemovedReplicas implements KeyspaceDuty {
   private final KeyspaceRoutes routes;
   private final OpenStreams streams;
-  private Catalogue seen = Catalogue.EMPTY;
+  private Catalogue seen = Catalogue.INITIAL;
   private final Set<String> unserved = new HashSet<>();
 
   public RemovedReplicas(KeyspaceRoutes routes, OpenStreams streams) {

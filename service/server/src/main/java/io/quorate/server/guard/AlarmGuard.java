@@ -7,7 +7,7 @@ import io.quorate.server.call.Call;
 import io.quorate.server.call.Effect;
 import io.quorate.server.call.UnaryCall;
 import io.quorate.server.cluster.AlarmList;
-import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.rpc.Errors;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -31,7 +31,7 @@ public final class AlarmGuard {
   public void check(Call<?, ?> call) {
     AlarmList known = alarms.inLog();
     if (!known.alarms().isEmpty() && call instanceof UnaryCall<?, ?> unary) {
-      Effect effect = unary.work().effectOn(Keyspaces.DEFAULT, call.keyspace());
+      Effect effect = unary.work().effectOn(KeyspaceEntry.DEFAULT, call.keyspace());
       if (refusal(known, effect).isPresent()) {
         checkLatest(call, effect);
         return;

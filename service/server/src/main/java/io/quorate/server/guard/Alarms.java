@@ -12,7 +12,6 @@ import io.quorate.server.cluster.ClusterAnswer;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.Member;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.keyspace.status.GroupHealthSummary;
 import io.quorate.server.metrics.MetricSource;
@@ -64,7 +63,7 @@ public final class Alarms implements MetricSource {
 
   /// The active alarms of a keyspace.
   public SortedSet<Alarm> of(Keyspace keyspace) {
-    if (isDefault(keyspace)) {
+    if (keyspace.entry().isDefault()) {
       return active();
     }
     SortedSet<Alarm> active = new TreeSet<>();
@@ -77,10 +76,6 @@ public final class Alarms implements MetricSource {
     return active;
   }
 
-  private static boolean isDefault(Keyspace keyspace) {
-    return keyspace.entry().group() == Keyspaces.DEFAULT_GROUP;
-  }
-
   private boolean lacksSpace(Keyspace keyspace) {
     return keyspace.size().isNearLimit() || !shortages.get().isEmpty();
   }
@@ -89,7 +84,7 @@ public final class Alarms implements MetricSource {
   /// fault of a member, so they are included.
   private SortedSet<Alarm> active() {
     SortedSet<Alarm> active = new TreeSet<>(inLog().alarms());
-    if (lacksSpace(keyspaces.find(Keyspaces.DEFAULT).orElseThrow())) {
+    if (keyspaces.findDefault().filter(this::lacksSpace).isPresent()) {
       active.add(new Alarm(self(), AlarmList.Type.NOSPACE));
     }
     groups.get().problems().stream()
@@ -115,7 +110,7 @@ public final class Alarms implements MetricSource {
   /// the call is confined, the status of the default keyspace has those of all.
   public List<String> problems(Keyspace keyspace, CallScope scope) {
     Collection<Keyspace> shown =
-        isDefault(keyspace) && !scope.isConfined() ? keyspaces.all() : List.of(keyspace);
+        keyspace.entry().isDefault() && !scope.isConfined() ? keyspaces.all() : List.of(keyspace);
     List<String> reasons = new ArrayList<>(keyspaces.shortages(shown));
     reasons.addAll(shortages.get());
     if (scope.binding().isPresent() && !reasons.isEmpty()) {
@@ -126,7 +121,9 @@ public final class Alarms implements MetricSource {
               .quotaShortage()
               .orElse("this member lacks memory or disk space; ask its operator"));
     }
-    if (isDefault(keyspace) && !lacksSpace(keyspace) && inLog().has(AlarmList.Type.NOSPACE)) {
+    if (keyspace.entry().isDefault()
+        && !lacksSpace(keyspace)
+        && inLog().has(AlarmList.Type.NOSPACE)) {
       reasons.add("keyspace default refuses puts until 'etcdctl alarm disarm'");
     }
     return Stream.concat(

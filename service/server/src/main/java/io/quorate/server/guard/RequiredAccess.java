@@ -19,9 +19,9 @@ import io.quorate.runtime.Consistency;
 import io.quorate.server.auth.Access;
 import io.quorate.server.auth.Access.AttachedKeys;
 import io.quorate.server.auth.Access.General;
-import io.quorate.server.auth.KeyRange;
-import io.quorate.server.auth.Permission;
-import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.user.KeyRange;
+import io.quorate.server.cluster.user.Permission;
 import io.quorate.server.rpc.QueueKeys;
 import io.quorate.server.rpc.RequestMapper;
 import java.util.ArrayList;
@@ -69,7 +69,7 @@ public final class RequiredAccess {
   }
 
   public static Access compaction(String keyspace) {
-    return keyspace.equals(Keyspaces.DEFAULT)
+    return keyspace.equals(KeyspaceEntry.DEFAULT)
         ? General.ROOT
         : keys(keyspace, RequiredAccess::writeAll);
   }
@@ -135,13 +135,15 @@ public final class RequiredAccess {
   /// For requests that may name no key, but use the keyspace's leases, sessions or log. The default
   /// keyspace has etcd's rules.
   public static Access someKeyAnd(Access access, String keyspace) {
-    return keyspace.equals(Keyspaces.DEFAULT) ? access : new Access.AnyPermission(access);
+    return keyspace.equals(KeyspaceEntry.DEFAULT) ? access : new Access.AnyPermission(access);
   }
 
   /// The leases of the trees' keyspace are the sessions of ZooKeeper's clients.
   private static Access changingLease(Access usual, String keyspace) {
     return someKeyAnd(
-        keyspace.equals(Keyspaces.OF_TREES) ? keys(keyspace, RequiredAccess::writeAll) : usual,
+        KeyspaceEntry.Kind.ofNew(keyspace) == KeyspaceEntry.Kind.ZNODES
+            ? keys(keyspace, RequiredAccess::writeAll)
+            : usual,
         keyspace);
   }
 

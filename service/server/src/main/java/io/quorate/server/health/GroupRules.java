@@ -1,6 +1,7 @@
 package io.quorate.server.health;
 
 import io.quorate.protocol.NodeId;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.health.Finding.Kind;
 import io.quorate.server.health.MemberHealth.Replica;
 import io.quorate.server.keyspace.Keyspaces;
@@ -68,7 +69,7 @@ record GroupRules(ClusterView view, GroupView group) {
           "ask another member, too");
     }
     boolean isOfCluster =
-        group.keyspace().filter(name -> !name.equals(Keyspaces.DEFAULT)).isEmpty();
+        group.keyspace().filter(name -> !name.equals(KeyspaceEntry.DEFAULT)).isEmpty();
     return Finding.of(
         Kind.NO_MAJORITY,
         group,
@@ -249,7 +250,7 @@ record GroupRules(ClusterView view, GroupView group) {
   }
 
   private static boolean isOwn(String keyspace) {
-    return keyspace.equals(Keyspaces.DEFAULT) || keyspace.equals(Keyspaces.OF_TREES);
+    return keyspace.equals(KeyspaceEntry.DEFAULT) || keyspace.equals(KeyspaceEntry.OF_TREES);
   }
 
   private boolean isIn(String zone, NodeId member) {

@@ -2,9 +2,10 @@ package io.quorate.server.health;
 
 import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.AlarmList;
+import io.quorate.server.cluster.Catalogue;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.health.Finding.Kind;
 import io.quorate.server.health.MemberHealth.Condition;
-import io.quorate.server.keyspace.Keyspaces;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -140,8 +141,8 @@ record MemberRules(ClusterView view) {
     return new Finding(
         Kind.ALARM,
         Finding.Subject.KEYSPACE,
-        Keyspaces.DEFAULT,
-        Keyspaces.DEFAULT_GROUP,
+        KeyspaceEntry.DEFAULT,
+        Catalogue.FIRST_KEYSPACE.group(),
         "keyspace default refuses %s because of the alarm %s%s"
             .formatted(
                 alarm.type() == AlarmList.Type.NOSPACE ? "puts" : "changes",

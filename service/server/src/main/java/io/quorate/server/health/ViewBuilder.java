@@ -62,7 +62,7 @@ final class ViewBuilder {
     List<GroupView> groups = new ArrayList<>();
     groups.add(ownGroup(Keyspaces.CLUSTER_GROUP, Optional.empty()));
     groups.add(ownGroup(Keyspaces.DECISIONS_GROUP, Optional.empty()));
-    groups.add(ownGroup(Keyspaces.DEFAULT_GROUP, Optional.of(Keyspaces.DEFAULT)));
+
     for (KeyspaceEntry entry : state.catalogue().entries()) {
       groups.add(
           group(entry.group(), Optional.of(entry.name()), entry.placement(), entry.isRestoring()));

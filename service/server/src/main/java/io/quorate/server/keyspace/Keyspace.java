@@ -322,7 +322,7 @@ public final class Keyspace {
 
   /// Only further keyspaces can be many.
   private boolean flushesWhenIdle() {
-    return entry.group() != Keyspaces.DEFAULT_GROUP;
+    return !entry.isDefault();
   }
 
   /// Ends overdue leases and compacts the history, if this node leads. To be called in each visit.
@@ -341,7 +341,7 @@ public final class Keyspace {
     if (flushesWhenIdle()) {
       idleFlush.maintain(now.getAsLong());
     }
-    compactor.maintain(entry.limits().retention().orElse(compaction), now.getAsLong());
+    compactor.maintain(entry.settings().retention().orElse(compaction), now.getAsLong());
   }
 
   /// Sets whether this keyspace has to leave memory to others. Called on the node's thread.

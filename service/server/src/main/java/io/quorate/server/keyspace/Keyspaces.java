@@ -1,6 +1,7 @@
 package io.quorate.server.keyspace;
 
 import io.quorate.runtime.Outcome;
+import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.KeyspaceEntry;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -8,22 +9,18 @@ import java.util.function.Consumer;
 /// The keyspaces that this server hosts. Thread-safe.
 public interface Keyspaces {
   /// Number of the group `cluster`, which stores the members and the catalogue of keyspaces.
-  long CLUSTER_GROUP = 1;
-
-  /// The keyspace that etcd clients use.
-  String DEFAULT = KeyspaceEntry.DEFAULT;
-
-  /// The keyspace that the port for ZooKeeper's clients uses.
-  String OF_TREES = KeyspaceEntry.OF_TREES;
-
-  /// Number of the group that stores the default keyspace.
-  long DEFAULT_GROUP = KeyspaceEntry.DEFAULT_GROUP;
+  long CLUSTER_GROUP = Catalogue.CLUSTER_STATE.group();
 
   /// Number of the group that stores the decision log of transactions across keyspaces.
-  long DECISIONS_GROUP = 3;
+  long DECISIONS_GROUP = Catalogue.DECISION_LOG.group();
 
   /// Finds a hosted keyspace by name.
   Optional<Keyspace> find(String name);
+
+  /// Empty after a start until the catalogue has caught up with a restore of the default keyspace.
+  default Optional<Keyspace> findDefault() {
+    return find(KeyspaceEntry.DEFAULT);
+  }
 
   /// The entry of a keyspace that only some members serve, or none yet. It exists although [#find]
   /// may not find it.

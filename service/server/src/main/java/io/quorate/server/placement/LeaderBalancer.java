@@ -7,7 +7,6 @@ import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.KeyspaceDuty;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.peer.MemberCalls;
 import java.io.IOException;
 import java.time.Duration;
@@ -166,8 +165,7 @@ public final class LeaderBalancer implements KeyspaceDuty {
   }
 
   private static boolean isBalanced(Keyspace keyspace) {
-    String name = keyspace.entry().name();
-    return !name.equals(Keyspaces.DEFAULT) && !name.equals(Keyspaces.OF_TREES);
+    return keyspace.entry().isTenant();
   }
 
   /// Returns the keyspaces whose leadership this server may give away.
@@ -197,7 +195,7 @@ public final class LeaderBalancer implements KeyspaceDuty {
     Map<Long, NodeId> leaders = new HashMap<>(announcedLeaders);
     for (Keyspace keyspace : keyspaces) {
       long group = keyspace.entry().group();
-      if (isBalanced(keyspace) || (countsDefault && group == Keyspaces.DEFAULT_GROUP)) {
+      if (isBalanced(keyspace) || (countsDefault && keyspace.entry().isDefault())) {
         keyspace.status().engine().leader().ifPresent(leader -> leaders.put(group, leader));
       } else {
         leaders.remove(group);

@@ -61,7 +61,7 @@ public final class PlacementRounds {
   private final Map<NodeId, Long> silentSinceNanos = new HashMap<>();
   private final MoveDeadlines deadlines = new MoveDeadlines();
   private final ZoneWait zoneWait;
-  private Catalogue seenCatalogue = Catalogue.EMPTY;
+  private Catalogue seenCatalogue = Catalogue.INITIAL;
   private PlacementSettings seenSettings = PlacementSettings.DEFAULT;
   private boolean usesPlacement;
   private int ownVoters = OwnVoters.ALL;

@@ -8,6 +8,7 @@ import io.quorate.memory.Account;
 import io.quorate.memory.Share;
 import io.quorate.net.HostPort;
 import io.quorate.net.Transport;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.flags.Addresses;
 import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.flags.ServerOptions;
@@ -18,7 +19,6 @@ import io.quorate.server.http.HttpLimits;
 import io.quorate.server.http.Origins;
 import io.quorate.server.http.Page;
 import io.quorate.server.http.PageRouter;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.metrics.CallCounts;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.process.ServerLimits;
@@ -184,7 +184,7 @@ public final class ServerPorts implements AutoCloseable {
         new HttpUrl(address.tls(), address.host(), address.port()),
         limit.entrance(
             address.tls() ? bounds.connectionsMax() : bounds.smallConnectionsMax(),
-            Keyspaces.OF_TREES),
+            KeyspaceEntry.OF_TREES),
         forClients,
         listener ->
             new TcpPort(

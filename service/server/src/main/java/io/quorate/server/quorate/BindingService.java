@@ -10,12 +10,8 @@ import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.ListBindingsRequest;
 import io.quorate.api.keyspace.ListBindingsResponse;
 import io.quorate.server.auth.Access.General;
-import io.quorate.server.auth.AuthAnswer;
-import io.quorate.server.auth.AuthCommand;
 import io.quorate.server.auth.AuthErrors;
-import io.quorate.server.auth.AuthState;
 import io.quorate.server.auth.AuthStore;
-import io.quorate.server.auth.KeyspaceBinding;
 import io.quorate.server.call.ApiMethod;
 import io.quorate.server.call.Audit;
 import io.quorate.server.call.Effect;
@@ -23,8 +19,12 @@ import io.quorate.server.call.Handler;
 import io.quorate.server.call.KeyspaceSelector;
 import io.quorate.server.call.Reach;
 import io.quorate.server.call.Repeat;
+import io.quorate.server.cluster.AuthAnswer;
+import io.quorate.server.cluster.AuthCommand;
+import io.quorate.server.cluster.AuthState;
 import io.quorate.server.cluster.ClusterState;
-import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.user.KeyspaceBinding;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.rpc.Reply;
 import java.util.List;
@@ -57,7 +57,7 @@ public record BindingService(HostedKeyspaces keyspaces, ClusterState state, Auth
 
   private void bind(BindUserRequest request, Reply<BindUserResponse> reply) {
     String name = request.getKeyspace();
-    if (name.equals(Keyspaces.DEFAULT) || name.equals(Keyspaces.OF_TREES)) {
+    if (KeyspaceEntry.Policy.of(name) == KeyspaceEntry.Policy.CLUSTER) {
       reply.fail(
           Status.INVALID_ARGUMENT.withDescription(
               "quorate: keyspace '%s' belongs to the cluster, and no user can be bound to it; create another one, or grant a role"

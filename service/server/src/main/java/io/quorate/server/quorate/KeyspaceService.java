@@ -9,10 +9,10 @@ import io.quorate.api.keyspace.KeyspaceInfo;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.ListKeyspacesRequest;
 import io.quorate.api.keyspace.ListKeyspacesResponse;
-import io.quorate.api.keyspace.Retention;
 import io.quorate.api.keyspace.UpdateKeyspaceRequest;
 import io.quorate.api.keyspace.UpdateKeyspaceResponse;
 import io.quorate.bytes.ControlCharacters;
+import io.quorate.client.KeyspaceOptions;
 import io.quorate.protocol.EngineName;
 import io.quorate.runtime.Outcome;
 import io.quorate.server.audit.AdministrationFields;
@@ -26,14 +26,11 @@ import io.quorate.server.call.KeyspaceSelector;
 import io.quorate.server.call.Reach;
 import io.quorate.server.call.Repeat;
 import io.quorate.server.call.UnaryCall;
+import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceAnswer;
 import io.quorate.server.cluster.KeyspaceEntry;
-import io.quorate.server.cluster.KeyspaceLimits;
-import io.quorate.server.cluster.KeyspaceSetting;
-import io.quorate.server.cluster.Quota;
-import io.quorate.server.flags.AutoCompaction;
-import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.cluster.TaggedSettings;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.keyspace.hosting.KeyspaceChanges;
 import io.quorate.server.placement.MemberPoll;
@@ -42,12 +39,9 @@ import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
 import io.quorate.transaction.Participants;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /// Quorate's `Keyspaces` service, which creates, updates, lists and drops keyspaces.
 public final class KeyspaceService {
@@ -79,7 +73,8 @@ public final class KeyspaceService {
             (_, _) -> General.ROOT,
             (_, _) -> Effect.ADMINISTER.work(),
             _ -> Repeat.NEVER,
-            Audit.administration((create, _) -> AdministrationFields.settings(create)),
+            Audit.administration((create, _) ->
+                AdministrationFields.settings(create.getName(), TaggedSettings.in(create))),
             List.of(),
             Handler.atMember(this::create)),
         new ApiMethod<>(
@@ -88,7 +83,8 @@ public final class KeyspaceService {
             (_, _) -> General.ROOT,
             (_, _) -> Effect.ADMINISTER.work(),
             _ -> Repeat.NEVER,
-            Audit.administration((update, _) -> AdministrationFields.settings(update)),
+            Audit.administration((update, _) ->
+                AdministrationFields.settings(update.getName(), TaggedSettings.in(update))),
             List.of(),
             Handler.atMember(this::update)),
         new ApiMethod<>(
@@ -115,9 +111,7 @@ public final class KeyspaceService {
   private void create(CreateKeyspaceRequest message, Reply<CreateKeyspaceResponse> reply) {
     String name = message.getName();
     Optional<EngineName> chosen = chosen(message.getEngine());
-    if (name.equals(Keyspaces.DEFAULT)) {
-      reply.fail(of(KeyspaceAnswer.Refusal.EXISTS, name));
-    } else if (!KeyspaceEntry.isName(name)) {
+    if (!KeyspaceEntry.isName(name)) {
       reply.fail(badName(name));
     } else if (chosen.isEmpty()) {
       reply.fail(
@@ -132,25 +126,16 @@ public final class KeyspaceService {
       CreateKeyspaceRequest message, EngineName chosen, Reply<CreateKeyspaceResponse> reply) {
     String name = message.getName();
     SettingChecks checks = new SettingChecks(keyspaces, state);
-    Quota quota = Quota.of(message.getQuotaBytes());
-    KeyspaceLimits limits =
-        new KeyspaceLimits(
-            checks.retention(message.getRetention()),
-            checks.rateOf(message.getName(), "requests", message.getRequestsPerSecond()),
-            checks.rateOf(message.getName(), "bytes", message.getBytesPerSecond()));
-    OptionalInt replicas =
-        message.hasReplicas()
-            ? OptionalInt.of(checks.replicasOf(name, message.getReplicas()))
-            : OptionalInt.empty();
+    TaggedSettings settings = TaggedSettings.in(message);
+    checks.settingsOf(name, settings);
     Consumer<Outcome<KeyspaceAnswer>> answered =
         changed(
             name,
             reply,
             entry ->
                 reply.answer(CreateKeyspaceResponse.newBuilder().setKeyspace(info(entry)).build()));
-    Runnable creation =
-        () -> keyspaces.changes().create(name, chosen, quota, limits, replicas, answered);
-    if (limits.equals(KeyspaceLimits.NONE) && message.getReplicas() == 0) {
+    Runnable creation = () -> keyspaces.changes().create(name, chosen, settings, answered);
+    if (TaggedSettings.NONE.after(settings).hasOnlyQuota()) {
       creation.run();
     } else {
       checks.ifAllowed(reply, creation);
@@ -159,15 +144,12 @@ public final class KeyspaceService {
 
   private void update(UpdateKeyspaceRequest message, Reply<UpdateKeyspaceResponse> reply) {
     String name = message.getName();
-    if (name.equals(Keyspaces.DEFAULT)) {
-      reply.fail(
-          Status.FAILED_PRECONDITION.withDescription(
-              "quorate: the keyspace 'default' cannot be updated: it is on every member, and has the flags --quota-backend-bytes and --auto-compaction-retention"));
-    } else if (!KeyspaceEntry.isName(name)) {
+    if (!KeyspaceEntry.isName(name)) {
       reply.fail(badName(name));
     } else {
       SettingChecks checks = new SettingChecks(keyspaces, state);
-      List<KeyspaceSetting> settings = settings(message, checks);
+      TaggedSettings settings = TaggedSettings.in(message);
+      checks.settingsOf(name, settings);
       Consumer<Outcome<KeyspaceAnswer>> answered =
           changed(
               name,
@@ -182,33 +164,6 @@ public final class KeyspaceService {
                                   .build())));
       checks.ifAllowed(reply, () -> keyspaces.changes().update(name, settings, answered));
     }
-  }
-
-  private static List<KeyspaceSetting> settings(
-      UpdateKeyspaceRequest message, SettingChecks checks) {
-    List<KeyspaceSetting> settings = new ArrayList<>();
-    if (message.hasQuotaBytes()) {
-      settings.add(new KeyspaceSetting.Space(Quota.of(message.getQuotaBytes())));
-    }
-    if (message.hasRetention()) {
-      settings.add(new KeyspaceSetting.Retention(checks.retention(message.getRetention())));
-    }
-    if (message.hasRequestsPerSecond()) {
-      settings.add(
-          new KeyspaceSetting.RequestRate(
-              checks.rateOf(message.getName(), "requests", message.getRequestsPerSecond())));
-    }
-    if (message.hasBytesPerSecond()) {
-      settings.add(
-          new KeyspaceSetting.ByteRate(
-              checks.rateOf(message.getName(), "bytes", message.getBytesPerSecond())));
-    }
-    if (message.hasReplicas()) {
-      settings.add(
-          new KeyspaceSetting.Replicas(
-              checks.replicasOf(message.getName(), message.getReplicas())));
-    }
-    return settings;
   }
 
   private Optional<EngineName> chosen(io.quorate.api.keyspace.Engine message) {
@@ -229,10 +184,10 @@ public final class KeyspaceService {
 
   private void drop(DropKeyspaceRequest message, Reply<DropKeyspaceResponse> reply) {
     String name = message.getName();
-    if (name.equals(Keyspaces.DEFAULT)) {
+    if (Catalogue.INITIAL.byName().containsKey(name)) {
       reply.fail(
           Status.FAILED_PRECONDITION.withDescription(
-              "quorate: the keyspace 'default' cannot be dropped"));
+              "quorate: the keyspace '%s' cannot be dropped".formatted(name)));
     } else if (!KeyspaceEntry.isName(name)) {
       reply.fail(badName(name));
     } else {
@@ -280,7 +235,8 @@ public final class KeyspaceService {
                 outcome,
                 entries -> {
                   List<KeyspaceInfo> listed =
-                      Stream.concat(Stream.of(infoOfDefault()), entries.stream().map(this::info))
+                      entries.stream()
+                          .map(this::info)
                           .filter(info ->
                               !scope.isConfined() || info.getName().equals(scope.keyspace()))
                           .toList();
@@ -340,26 +296,15 @@ public final class KeyspaceService {
             .formatted(ControlCharacters.escape(name), KeyspaceEntry.NAME_RULE));
   }
 
-  private KeyspaceInfo infoOfDefault() {
-    return info(keyspaces.find(Keyspaces.DEFAULT).orElseThrow().entry());
-  }
-
-  private KeyspaceInfo info(KeyspaceEntry entry) {
-    KeyspaceInfo.Builder info =
-        KeyspaceInfo.newBuilder()
-            .setName(entry.name())
-            .setGroup(entry.group())
-            .setEngine(message(entry.engine()))
-            .setQuotaBytes(entry.quota().number())
-            .setBytesInUse(bytesInUse(entry))
-            .setReplicas(entry.placement().replicas())
-            .setRequestsPerSecond(entry.limits().requestsPerSecond())
-            .setBytesPerSecond(entry.limits().bytesPerSecond());
-    entry
-        .limits()
-        .retention()
-        .ifPresent(retention -> info.setRetention(retentionMessage(retention)));
-    return info.build();
+  private KeyspaceInfo info(KeyspaceEntry listed) {
+    KeyspaceEntry entry = listed.withDefaults(keyspaces.defaults());
+    return KeyspaceOptions.in(entry.allSettings().fields())
+        .copyTo(KeyspaceInfo.newBuilder())
+        .setName(entry.name())
+        .setGroup(entry.group())
+        .setEngine(message(entry.engine()))
+        .setBytesInUse(bytesInUse(entry))
+        .build();
   }
 
   /// -1 without a replica, and during a move, when the replica here may be incomplete.
@@ -369,14 +314,5 @@ public final class KeyspaceService {
         .filter(_ -> !entry.placement().isMoving())
         .map(found -> found.size().bytesInUse())
         .orElse(-1L);
-  }
-
-  private static Retention.Builder retentionMessage(AutoCompaction retention) {
-    return switch (retention) {
-      case AutoCompaction.Off() -> Retention.newBuilder().setRevisions(0);
-      case AutoCompaction.Periodic(var period) ->
-          Retention.newBuilder().setPeriodMillis(period.toMillis());
-      case AutoCompaction.Revisions(var count) -> Retention.newBuilder().setRevisions(count);
-    };
   }
 }

@@ -27,7 +27,6 @@ import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.MemberAnswer;
 import io.quorate.server.cluster.Membership;
 import io.quorate.server.etcd.MemberErrors;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.rpc.Reply;
 import java.util.HashSet;
@@ -40,7 +39,7 @@ import java.util.Set;
 public final class RemovalService {
   private static final Status NOTHING_NAMED =
       Status.INVALID_ARGUMENT.withDescription(
-          "quorate: name a member, or a keyspace other than 'default', whose replicas may leave");
+          "quorate: name a member or a keyspace whose replicas may leave");
 
   private final HostedKeyspaces keyspaces;
   private final ClusterState state;
@@ -145,7 +144,7 @@ public final class RemovalService {
   private void force(ForceRemovalRequest request, Reply<ForceRemovalResponse> reply) {
     if (request.hasMember()) {
       keyspaces.tryRefresh(_ -> forceMember(request.getMember(), reply));
-    } else if (request.hasKeyspace() && !request.getKeyspace().equals(Keyspaces.DEFAULT)) {
+    } else if (request.hasKeyspace()) {
       keyspaces.tryRefresh(_ -> forceKeyspace(request.getKeyspace(), reply));
     } else {
       reply.fail(NOTHING_NAMED);

@@ -9,8 +9,10 @@ import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.RestoredLease;
 import io.quorate.kv.Command;
 import io.quorate.kv.KeyValue;
+import io.quorate.kv.KvError;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvResult;
+import io.quorate.kv.tree.Tree;
 import io.quorate.runtime.Outcome;
 import io.quorate.server.audit.AdministrationFields;
 import io.quorate.server.auth.Access.General;
@@ -26,7 +28,6 @@ import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Quota;
 import io.quorate.server.cluster.TimelineCommand;
 import io.quorate.server.flags.AuditOptions.Topic;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
@@ -83,20 +84,36 @@ public final class RestoreService {
     String name = request.getName();
     if (!KeyspaceEntry.isName(name)) {
       reply.fail(KeyspaceService.badName(name));
-    } else if (name.equals(Keyspaces.DEFAULT) || name.equals(Keyspaces.OF_TREES)) {
-      reply.fail(
-          Status.FAILED_PRECONDITION.withDescription(
-              "quorate: the keyspace '%s' is restored only with its cluster; see 'quorate restore --help'"
-                  .formatted(name)));
-    } else {
-      new SettingChecks(keyspaces, state).ifAllowed(reply, () -> replace(request, reply));
+      return;
     }
+    SettingChecks checks = new SettingChecks(keyspaces, state);
+    boolean isOfCluster = KeyspaceEntry.Policy.of(name) == KeyspaceEntry.Policy.CLUSTER;
+    if (isOfCluster && kindOf(request) != KeyspaceEntry.Kind.ofNew(name)) {
+      checks.object(
+          "the backup has %s, which the clients of keyspace '%s' cannot use; restore it under another name"
+              .formatted(request.getZnodes() ? "znodes" : "ordinary keys", name));
+    }
+    if (isOfCluster || request.getZnodes()) {
+      checks.requireTags();
+    }
+    checks.ifAllowed(reply, () -> replace(request, reply));
+  }
+
+  /// A backup without keys fits any keyspace.
+  private static KeyspaceEntry.Kind kindOf(BeginRestoreRequest request) {
+    if (request.getZnodes()) {
+      return KeyspaceEntry.Kind.ZNODES;
+    }
+    return request.getBytes() == 0
+        ? KeyspaceEntry.Kind.ofNew(request.getName())
+        : KeyspaceEntry.Kind.KEYS;
   }
 
   private void replace(BeginRestoreRequest request, Reply<BeginRestoreResponse> reply) {
     String name = request.getName();
     KeyspaceEntry former = state.catalogue().byName().get(name);
-    Quota quota = former == null ? Quota.DEFAULT : former.quota();
+    Quota quota =
+        former == null ? Quota.DEFAULT : former.withDefaults(keyspaces.defaults()).quota();
     if (former != null && !former.isRestoring() && !request.getReplace()) {
       reply.fail(
           Status.ALREADY_EXISTS.withDescription(
@@ -117,6 +134,7 @@ public final class RestoreService {
           .changes()
           .beginRestore(
               name,
+              kindOf(request),
               former,
               KeyspaceService.changed(name, reply, entry -> begun(request, entry, reply)));
     }
@@ -125,7 +143,9 @@ public final class RestoreService {
   private void begun(
       BeginRestoreRequest request, KeyspaceEntry entry, Reply<BeginRestoreResponse> reply) {
     BeginRestoreResponse.Builder response =
-        BeginRestoreResponse.newBuilder().setGroup(entry.group());
+        BeginRestoreResponse.newBuilder()
+            .setGroup(entry.group())
+            .setZnodes(entry.kind() == KeyspaceEntry.Kind.ZNODES);
     if (!state.tracksRevisions()) {
       reply.answer(response.build());
     } else if (request.getReuseRevisions()) {
@@ -155,13 +175,30 @@ public final class RestoreService {
         checks.object("the id of a lease must not be 0");
       }
     }
+    if (hasMarker(part)) {
+      checks.requireTags();
+    }
     checks.ifAllowed(reply, () -> addCheckedPart(part, reply));
+  }
+
+  private static boolean hasMarker(ContinueRestoreRequest part) {
+    return part.getKeysList().stream()
+        .anyMatch(kv -> RequestMapper.bytes(kv.getKey()).equals(Tree.MARKER));
   }
 
   private void addCheckedPart(ContinueRestoreRequest part, Reply<ContinueRestoreResponse> reply) {
     Optional<Participant> keyspace =
         participants.find(part.getName()).filter(found -> found.id().value() == part.getGroup());
-    if (keyspace.isPresent() && participants.isRestoring(part.getName())) {
+    if (hasMarker(part)
+        && state
+            .catalogue()
+            .ofGroup(part.getGroup())
+            .filter(entry -> !part.getLast() || entry.kind() != KeyspaceEntry.Kind.ZNODES)
+            .isPresent()) {
+      reply.fail(
+          Status.INVALID_ARGUMENT.withDescription(
+              "quorate: only the last part of a restore of znodes can have the marker of a tree"));
+    } else if (keyspace.isPresent() && participants.isRestoring(part.getName())) {
       grantLeases(
           keyspace.get(), part.getLeasesList(), reply, () -> addKeys(keyspace.get(), part, reply));
     } else if (keyspace.isPresent() && part.getLast()) {
@@ -217,7 +254,8 @@ public final class RestoreService {
   private void keysAdded(
       ContinueRestoreRequest part, KvResult result, Reply<ContinueRestoreResponse> reply) {
     ContinueRestoreResponse done = ContinueRestoreResponse.getDefaultInstance();
-    if (!result.equals(new KvResponse.Commit(part.getRevision()))
+    boolean repeatsMarker = result.equals(KvError.HAS_TREE) && hasMarker(part);
+    if (!(repeatsMarker || result.equals(new KvResponse.Commit(part.getRevision())))
         || (part.getKeysCount() > 0 && part.getRevision() <= part.getAfterRevision())) {
       reply.fail(
           Status.INVALID_ARGUMENT.withDescription(

@@ -3,8 +3,9 @@ package io.quorate.server.quorate;
 import io.grpc.Status;
 import io.quorate.api.keyspace.Retention;
 import io.quorate.server.cluster.ClusterState;
-import io.quorate.server.flags.AutoCompaction;
-import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.cluster.FeatureSupport;
+import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.TaggedSettings;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.rpc.OpenCall;
 import java.time.Duration;
@@ -16,6 +17,10 @@ final class SettingChecks {
       Status.FAILED_PRECONDITION.withDescription(
           "quorate: bound users, placement, limits and updates of keyspaces need cluster version 0.5; upgrade all members and remove --cluster-version (see quorate status)");
 
+  private static final Status NO_TAGS =
+      Status.FAILED_PRECONDITION.withDescription(
+          "quorate: this change needs cluster version 0.7; upgrade all members and remove --cluster-version (see quorate status)");
+
   /// Durations are computed in nanoseconds, so they must be far below 292 years.
   private static final long MILLIS_MAX = Duration.ofDays(36_500).toMillis();
 
@@ -25,6 +30,7 @@ final class SettingChecks {
   private final ClusterState state;
   private Optional<Status> objection = Optional.empty();
   private long replicas;
+  private boolean needsTags;
 
   SettingChecks(HostedKeyspaces keyspaces, ClusterState state) {
     this.keyspaces = keyspaces;
@@ -40,13 +46,39 @@ final class SettingChecks {
     return value;
   }
 
-  long rateOf(String keyspace, String unit, long perSecond) {
-    if (perSecond != 0 && keyspace.equals(Keyspaces.OF_TREES)) {
+  /// Checks the settings that a request gives to a keyspace.
+  void settingsOf(String keyspace, TaggedSettings settings) {
+    KeyspaceEntry.Kind kind = KeyspaceEntry.Kind.ofNew(keyspace);
+    needsTags |= KeyspaceEntry.needsTags(keyspace, kind, settings);
+    checkRetention(settings.fields().getRetention());
+    if (kind == KeyspaceEntry.Kind.ZNODES
+        && (settings.requestsPerSecond() != 0 || settings.bytesPerSecond() != 0)) {
       object(
           "the keyspace '%s' cannot have a rate limit, since ZooKeeper's port applies none; omit the limit"
               .formatted(keyspace));
     }
-    return inRange("the limit of %s per second".formatted(unit), perSecond, 0, Long.MAX_VALUE);
+    settings
+        .withoutQuota()
+        .fields()
+        .getAllFields()
+        .forEach((field, value) -> {
+          if (value instanceof Long limit) {
+            var _ =
+                inRange(
+                    "the limit of " + field.getName().replace('_', ' '), limit, 0, Long.MAX_VALUE);
+          }
+        });
+    if (replicas(settings.replicas().orElse(0)) != 0
+        && KeyspaceEntry.Policy.of(keyspace) == KeyspaceEntry.Policy.CLUSTER) {
+      object(
+          "the keyspace '%s' is always on every member; omit the number of replicas"
+              .formatted(keyspace));
+    }
+  }
+
+  /// The change needs [ClusterState#supportsTags].
+  void requireTags() {
+    needsTags = true;
   }
 
   Duration duration(String setting, long millis) {
@@ -59,26 +91,11 @@ final class SettingChecks {
     return count;
   }
 
-  int replicasOf(String keyspace, int count) {
-    if (count != 0 && keyspace.equals(Keyspaces.OF_TREES)) {
-      object(
-          "the keyspace '%s' is always on every member; omit the number of replicas"
-              .formatted(keyspace));
+  private void checkRetention(Retention rule) {
+    if (rule.getPeriodMillis() != 0) {
+      var _ = duration("the retention", rule.getPeriodMillis());
     }
-    return replicas(count);
-  }
-
-  Optional<AutoCompaction> retention(Retention message) {
-    if (message.getRuleCase() == Retention.RuleCase.RULE_NOT_SET) {
-      return Optional.empty();
-    } else if (message.getPeriodMillis() != 0) {
-      return Optional.of(
-          new AutoCompaction.Periodic(duration("the retention", message.getPeriodMillis())));
-    }
-    long revisions =
-        inRange("the retention in revisions", message.getRevisions(), 0, Long.MAX_VALUE);
-    return Optional.of(
-        revisions == 0 ? new AutoCompaction.Off() : new AutoCompaction.Revisions(revisions));
+    var _ = inRange("the retention in revisions", rule.getRevisions(), 0, Long.MAX_VALUE);
   }
 
   void object(String reason) {
@@ -94,17 +111,16 @@ final class SettingChecks {
       call.fail(objection.get());
       return;
     }
-    keyspaces
-        .changes()
-        .placementSupport()
-        .await(isSupported -> {
-          if (isSupported) {
-            keyspaces.refresh(
-                outcome -> call.continueRead(outcome, _ -> ifEnoughMembers(call, change)));
-          } else {
-            call.fail(UNSUPPORTED);
-          }
-        });
+    FeatureSupport support =
+        needsTags ? keyspaces.changes().tagSupport() : keyspaces.changes().placementSupport();
+    support.await(isSupported -> {
+      if (isSupported) {
+        keyspaces.refresh(
+            outcome -> call.continueRead(outcome, _ -> ifEnoughMembers(call, change)));
+      } else {
+        call.fail(needsTags ? NO_TAGS : UNSUPPORTED);
+      }
+    });
   }
 
   private void ifEnoughMembers(OpenCall call, Runnable change) {

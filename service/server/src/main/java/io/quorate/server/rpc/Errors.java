@@ -58,8 +58,8 @@ public final class Errors {
   public static final Status PERMISSION_DENIED =
       etcd(Code.PERMISSION_DENIED, "etcdserver: permission denied");
 
-  /// See [io.quorate.server.auth.AuthState#needsSecret]. The client library recognizes this error
-  /// and the next two by the beginning of their texts.
+  /// See [io.quorate.server.cluster.AuthState#needsSecret]. The client library recognizes this
+  /// error and the next two by the beginning of their texts.
   public static final Status NO_TOKENS_YET =
       Status.UNAVAILABLE.withDescription(
           "quorate: this cluster was restored and is still starting; try again");

@@ -4,7 +4,6 @@ import io.grpc.Status;
 import io.quorate.server.auth.AuthStore;
 import io.quorate.server.auth.Authorization;
 import io.quorate.server.auth.Identity;
-import io.quorate.server.auth.KeyspaceBinding;
 import io.quorate.server.auth.UserRights;
 import io.quorate.server.call.Call;
 import io.quorate.server.call.CallScope;
@@ -12,8 +11,9 @@ import io.quorate.server.call.Handler;
 import io.quorate.server.call.Reach;
 import io.quorate.server.call.UnaryCall;
 import io.quorate.server.call.Work;
+import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.user.KeyspaceBinding;
 import io.quorate.server.guard.AccessGuard;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.MemoryHolder;
 import io.quorate.server.rpc.OpenCall;
@@ -53,7 +53,7 @@ public record Boundary(AuthStore users, Predicate<String> exists) {
       mayUseKeyspace = rights.hasPermissionIn(call.keyspace());
     }
     if (mayUseKeyspace && call.method().has(Handler.Trait.AT_REPLICA)) {
-      call.assignTo(exists.test(call.keyspace()) ? call.keyspace() : Keyspaces.DEFAULT);
+      call.assignTo(exists.test(call.keyspace()) ? call.keyspace() : KeyspaceEntry.DEFAULT);
     }
   }
 

@@ -5,6 +5,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.runtime.Consistency;
 import io.quorate.server.auth.Identities;
 import io.quorate.server.call.CallScope;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.http.HealthPages;
 import io.quorate.server.http.HealthSource;
 import io.quorate.server.http.Page;
@@ -12,7 +13,6 @@ import io.quorate.server.http.PageRouter;
 import io.quorate.server.http.Request;
 import io.quorate.server.http.Responder;
 import io.quorate.server.http.Response;
-import io.quorate.server.keyspace.Keyspaces;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -65,7 +65,7 @@ public record TenantPages(
   /// keyspace show whether the cluster works.
   private void health(String keyspace, Request request, Responder reply) {
     if (!exists.test(keyspace)) {
-      pages(Set.of(), readOf(Keyspaces.DEFAULT)).handle(request, reply);
+      pages(Set.of(), readOf(KeyspaceEntry.DEFAULT)).handle(request, reply);
       return;
     }
     probe.run(

@@ -11,7 +11,6 @@ import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.forward.KeyspaceRoutes;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.KeyspaceSet;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.peer.MemberCalls;
 import io.quorate.transaction.LocalParticipant;
@@ -26,7 +25,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /// The keyspaces of the cluster as transactions see them: through this member's replica if that
 /// serves, and through other members otherwise. Only the catalogue says that a keyspace was
@@ -90,7 +88,7 @@ public final class ClusterParticipants implements Participants {
 
   @Override
   public List<Participant> all() {
-    return Stream.concat(Stream.of(Keyspaces.DEFAULT), state.catalogue().byName().keySet().stream())
+    return state.catalogue().byName().keySet().stream()
         .flatMap(name -> find(name).stream())
         .toList();
   }

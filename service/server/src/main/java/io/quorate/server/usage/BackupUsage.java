@@ -5,7 +5,7 @@ import io.quorate.backup.EtcdBackup;
 import io.quorate.backup.FurtherKeyspace;
 import io.quorate.kv.state.KeyUsage;
 import io.quorate.kv.tree.Tree;
-import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.cluster.KeyspaceEntry;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,7 +14,7 @@ import java.util.function.LongConsumer;
 
 /// Measures a keyspace in a backup. The file is ordered by revision, so its keys are sorted first.
 public final class BackupUsage implements Closeable {
-  public static final String DEFAULT_KEYSPACE = Keyspaces.DEFAULT;
+  public static final String DEFAULT_KEYSPACE = KeyspaceEntry.DEFAULT;
 
   private static final long SORT_BUFFER_BYTES = 16 << 20;
 

@@ -3,8 +3,8 @@ package io.quorate.server.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
-import io.quorate.server.cluster.KeyspaceLimits;
-import java.util.Optional;
+import io.quorate.api.keyspace.UpdateKeyspaceRequest;
+import io.quorate.server.cluster.TaggedSettings;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +14,14 @@ class RateLimitTest {
   private long now;
 
   private RateLimit limit(long requests, long bytes) {
-    return new RateLimit("a", new KeyspaceLimits(Optional.empty(), requests, bytes), () -> now);
+    return new RateLimit(
+        "a",
+        new TaggedSettings(
+            UpdateKeyspaceRequest.newBuilder()
+                .setRequestsPerSecond(requests)
+                .setBytesPerSecond(bytes)
+                .build()),
+        () -> now);
   }
 
   private static long admitted(RateLimit limit, int bytes) {

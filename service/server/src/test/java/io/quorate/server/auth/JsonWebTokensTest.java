@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.nimbusds.jose.JWSObject;
 import io.quorate.bytes.Bytes;
+import io.quorate.server.cluster.AuthCommand;
+import io.quorate.server.cluster.AuthState;
 import io.quorate.server.flags.LoginOptions;
 import io.quorate.testsupport.SlowTest;
 import java.io.IOException;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.server.cluster.AuthCommand;
+import io.quorate.server.cluster.AuthState;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;

@@ -3,6 +3,7 @@ package io.quorate.server.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.server.cluster.AuthState;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 

@@ -3,6 +3,8 @@ package io.quorate.server.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.server.cluster.AuthCommand;
+import io.quorate.server.cluster.AuthState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.backup.EtcdUsers;
 import io.quorate.bytes.Bytes;
-import io.quorate.server.auth.AuthCommand;
-import io.quorate.server.auth.AuthState;
-import io.quorate.server.auth.KeyRange;
-import io.quorate.server.auth.Permission;
-import io.quorate.server.auth.User;
+import io.quorate.server.cluster.AuthCommand;
+import io.quorate.server.cluster.AuthState;
+import io.quorate.server.cluster.user.KeyRange;
+import io.quorate.server.cluster.user.Permission;
+import io.quorate.server.cluster.user.User;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

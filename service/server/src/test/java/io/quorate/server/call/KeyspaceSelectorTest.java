@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.RangeResponse;
+import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.runtime.Outcome;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
@@ -79,7 +80,9 @@ class KeyspaceSelectorTest {
             failures.add(status);
           }
         };
-    KeyspaceSelector selector = new KeyspaceSelector(new Failing(), new SessionIds(AT_ONCE));
+    KeyspaceSelector selector =
+        new KeyspaceSelector(
+            new Failing(), new SessionIds(AT_ONCE), ResponseHeader.getDefaultInstance());
     var method = TestCalls.method(KVGrpc.getRangeMethod(), selector.atReplica((_, _, _) -> {}));
     new UnaryCall<>(method, TestCalls.HEAD, RangeRequest.getDefaultInstance(), reply).execute();
     assertThat(failures).extracting(Status::getCode).containsExactly(Status.Code.INTERNAL);

@@ -3,13 +3,13 @@ package io.quorate.server.call;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.server.auth.Access;
-import io.quorate.server.auth.AuthState;
 import io.quorate.server.auth.Authorization;
 import io.quorate.server.auth.Credentials;
 import io.quorate.server.auth.Identities;
 import io.quorate.server.auth.Logins;
 import io.quorate.server.auth.Tokens;
-import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.cluster.AuthState;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.rpc.Reply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +24,7 @@ public final class TestCalls {
 
   /// Of an anonymous client of the default keyspace.
   public static final CallHead HEAD =
-      CallHead.internal(IDENTITIES.of(new Credentials.None()), Keyspaces.DEFAULT);
+      CallHead.internal(IDENTITIES.of(new Credentials.None()), KeyspaceEntry.DEFAULT);
 
   /// No checks.
   public static final List<Step> ONLY_HANDLER = List.of(Call::execute);

@@ -33,7 +33,7 @@ class CatalogueTest {
   void each_keyspace_has_its_own_group() {
     assertThat(create("b", MANY)).isEqualTo(new Changed(entry("b", 1000)));
     assertThat(create("a", MANY)).isEqualTo(new Changed(entry("a", 1001)));
-    assertThat(state.catalogue().entries())
+    assertThat(state.catalogue().furtherEntries())
         .extracting(KeyspaceEntry::name)
         .containsExactly("a", "b");
   }
@@ -44,7 +44,7 @@ class CatalogueTest {
     assertThat(create("a", MANY)).isEqualTo(Refusal.EXISTS);
     assertThat(drop("a")).isEqualTo(new Changed(entry("a", 1000)));
     assertThat(drop("a")).isEqualTo(Refusal.NOT_FOUND);
-    assertThat(state.catalogue().entries()).isEmpty();
+    assertThat(state.catalogue().furtherEntries()).isEmpty();
   }
 
   @Test
@@ -118,7 +118,7 @@ class CatalogueTest {
   @Test
   void keyspaces_of_a_restored_cluster_have_other_groups_than_before() {
     KeyspaceCommand first = creation("a", MANY);
-    long before = groupOf(first, Catalogue.EMPTY);
+    long before = groupOf(first, Catalogue.INITIAL);
     long restored = groupOf(first, Catalogue.ofRestored(0, 0));
     assertThat(restored).isGreaterThanOrEqualTo(before + 1000);
     assertThat(groupOf(first, Catalogue.ofRestored(0, 1)))

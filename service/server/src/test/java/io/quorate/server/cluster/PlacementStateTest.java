@@ -2,12 +2,12 @@ package io.quorate.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.keyspace.Retention;
+import io.quorate.api.keyspace.UpdateKeyspaceRequest;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
-import io.quorate.server.auth.AuthState;
 import io.quorate.server.cluster.KeyspaceAnswer.Refusal;
-import io.quorate.server.flags.AutoCompaction;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,8 +23,13 @@ import org.junit.jupiter.api.Test;
 
 class PlacementStateTest {
   private static final long GROUP = 1000;
-  private static final KeyspaceLimits LIMITS =
-      new KeyspaceLimits(Optional.of(new AutoCompaction.Periodic(Duration.ofHours(1))), 5, 6);
+  private static final TaggedSettings LIMITS =
+      new TaggedSettings(
+          UpdateKeyspaceRequest.newBuilder()
+              .setRetention(Retention.newBuilder().setPeriodMillis(3_600_000))
+              .setRequestsPerSecond(5)
+              .setBytesPerSecond(6)
+              .build());
 
   private final ClusterState state =
       new ClusterState(
@@ -32,12 +37,12 @@ class PlacementStateTest {
               .map(id -> Member.added(id.value(), List.of("http://n" + id + ":1"), false))
               .toList(),
           AuthState.INITIAL,
-          Catalogue.EMPTY);
+          Catalogue.INITIAL);
   private long index = ClusterState.FIRST_INDEX;
 
   @Test
   void former_holders_keep_their_replicas_until_the_move_is_settled() {
-    create(KeyspaceLimits.NONE, Placement.of(3, ids(1, 2, 3)));
+    create(TaggedSettings.NONE, Placement.of(3, ids(1, 2, 3)));
     apply(new KeyspaceCommand.Move(GROUP, 0, ids(1, 2, 4)));
     apply(new KeyspaceCommand.Move(GROUP, 1, ids(1, 2, 5)));
     assertThat(entry().placement())
@@ -48,7 +53,7 @@ class PlacementStateTest {
 
   @Test
   void the_settled_index_follows_the_shorter_log_of_a_survivor() {
-    create(KeyspaceLimits.NONE, Placement.of(3, ids(1, 2, 3)).settledAt(900));
+    create(TaggedSettings.NONE, Placement.of(3, ids(1, 2, 3)).settledAt(900));
     apply(new KeyspaceCommand.Move(GROUP, 1, ids(1)));
     apply(new KeyspaceCommand.Settle(GROUP, 2, 12));
     assertThat(entry().placement().settledIndex()).isEqualTo(12);
@@ -56,8 +61,8 @@ class PlacementStateTest {
 
   @Test
   void a_keyspace_moves_from_and_to_every_member() {
-    create(KeyspaceLimits.NONE, Placement.EVERYWHERE);
-    apply(new KeyspaceCommand.Update(GROUP, List.of(new KeyspaceSetting.Replicas(3))));
+    create(TaggedSettings.NONE, Placement.EVERYWHERE);
+    apply(new KeyspaceCommand.Update(GROUP, TaggedSettings.NONE.withReplicas(3)));
     assertThat(entry().placement().isEverywhere()).isTrue();
     apply(new KeyspaceCommand.Move(GROUP, 1, ids(1, 2, 3)));
     assertThat(entry().placement().leaving()).isEqualTo(ids(4, 5));
@@ -68,7 +73,7 @@ class PlacementStateTest {
 
   @Test
   void a_command_that_is_based_on_an_old_placement_is_refused() {
-    create(KeyspaceLimits.NONE, Placement.of(3, ids(1, 2, 3)));
+    create(TaggedSettings.NONE, Placement.of(3, ids(1, 2, 3)));
     apply(new KeyspaceCommand.Move(GROUP, 0, ids(1, 2, 4)));
     assertThat(apply(new KeyspaceCommand.Settle(GROUP, 0, 9))).isEqualTo(Refusal.PLACEMENT_CHANGED);
     assertThat(apply(new KeyspaceCommand.Move(GROUP, 0, ids(5))))
@@ -78,7 +83,7 @@ class PlacementStateTest {
 
   @Test
   void a_removed_member_leaves_the_settings_and_cannot_be_named() {
-    create(KeyspaceLimits.NONE, Placement.of(3, ids(1, 2, 3)));
+    create(TaggedSettings.NONE, Placement.of(3, ids(1, 2, 3)));
     PlacementCommand zone = new PlacementCommand.SetZone(new NodeId(5), "a");
     apply(zone);
     apply(new PlacementCommand.SetDraining(new NodeId(5), true));
@@ -91,12 +96,18 @@ class PlacementStateTest {
 
   @Test
   void a_snapshot_has_the_new_format_only_while_the_state_needs_it() throws IOException {
-    create(KeyspaceLimits.NONE, Placement.EVERYWHERE);
-    apply(new KeyspaceCommand.Update(GROUP, List.of(new KeyspaceSetting.Space(new Quota(9)))));
+    create(TaggedSettings.NONE, Placement.EVERYWHERE);
+    apply(new KeyspaceCommand.Update(GROUP, TaggedSettings.of(new Quota(9))));
     assertThat(snapshot()).startsWith(4);
-    apply(new KeyspaceCommand.Update(GROUP, List.of(new KeyspaceSetting.ByteRate(9))));
+    apply(
+        new KeyspaceCommand.Update(
+            GROUP,
+            new TaggedSettings(UpdateKeyspaceRequest.newBuilder().setBytesPerSecond(9).build())));
     assertThat(snapshot()).startsWith(6);
-    apply(new KeyspaceCommand.Update(GROUP, List.of(new KeyspaceSetting.ByteRate(0))));
+    apply(
+        new KeyspaceCommand.Update(
+            GROUP,
+            new TaggedSettings(UpdateKeyspaceRequest.newBuilder().setBytesPerSecond(0).build())));
     assertThat(snapshot()).startsWith(4);
     apply(new PlacementCommand.SetZone(new NodeId(1), "a"));
     assertThat(snapshot()).startsWith(6);
@@ -115,7 +126,7 @@ class PlacementStateTest {
 
     ClusterState loaded = new ClusterState();
     loaded.load(new ByteArrayInputStream(snapshot())).run();
-    assertThat(entry().limits()).isEqualTo(LIMITS);
+    assertThat(entry().settings().withoutQuota()).isEqualTo(LIMITS);
     assertThat(loaded.catalogue()).isEqualTo(state.catalogue());
     assertThat(loaded.placementSettings())
         .isEqualTo(
@@ -140,16 +151,16 @@ class PlacementStateTest {
         .isInstanceOf(KeyspaceAnswer.Changed.class);
   }
 
-  private void create(KeyspaceLimits limits, Placement placement) {
+  private void create(TaggedSettings limits, Placement placement) {
     apply(
         new KeyspaceCommand.Create(
             "a",
+            KeyspaceEntry.Kind.KEYS,
             Configuration.of(ids(1, 2, 3)),
             EngineName.RAFT,
-            Quota.DEFAULT,
+            limits.withQuota(Quota.DEFAULT),
             1,
             true,
-            limits,
             placement));
   }
 

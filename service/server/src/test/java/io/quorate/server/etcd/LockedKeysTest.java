@@ -10,6 +10,7 @@ import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.RangeResponse;
 import io.quorate.api.etcd.RequestOp;
+import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.session.ExecuteRequest;
 import io.quorate.bytes.Bytes;
@@ -76,7 +77,8 @@ class LockedKeysTest {
     node.start();
     SessionIds ids = new SessionIds(new NodeScheduler(node));
     ids.update(true);
-    KeyspaceSelector choice = new KeyspaceSelector(new OnlyOne(keyspace), ids);
+    KeyspaceSelector choice =
+        new KeyspaceSelector(new OnlyOne(keyspace), ids, ResponseHeader.getDefaultInstance());
     methods = new ArrayList<>(KvService.methods(choice, LIMITS, AT_ONCE));
     methods.addAll(SessionService.methods(choice, ids, _ -> NumberCipher.NONE, LIMITS, AT_ONCE));
     TransactionPart work =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.api.etcd.WatchCreateRequest;
 import io.quorate.api.etcd.WatchRequest;
 import io.quorate.api.etcd.WatchResponse;
@@ -166,7 +167,10 @@ class WatchCallTest {
   @Test
   void a_member_without_a_leader_serves_the_keyspaces_that_it_has() {
     KeyspaceSelector selector =
-        new KeyspaceSelector(new WithoutLeader(keyspace), new SessionIds(new NodeScheduler(node)));
+        new KeyspaceSelector(
+            new WithoutLeader(keyspace),
+            new SessionIds(new NodeScheduler(node)),
+            ResponseHeader.getDefaultInstance());
     List<Keyspace> serving = new ArrayList<>();
     var method = new WatchService(selector, Runnable::run, new WatchLimits(1 << 20), 1).method();
     var opened = new StreamCall<>(method, TestCalls.HEAD.inKeyspace("orders"), client);

@@ -8,6 +8,7 @@ import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.NodeOptions;
+import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Quota;
 import io.quorate.store.StoreOptions;
@@ -38,8 +39,8 @@ public final class LoneNode {
         SELF,
         CLUSTER,
         new KeyspaceEntry(
-            Keyspaces.DEFAULT,
-            Keyspaces.DEFAULT_GROUP,
+            KeyspaceEntry.DEFAULT,
+            Catalogue.FIRST_KEYSPACE.group(),
             Configuration.of(List.of(members)),
             EngineName.RAFT,
             quota),

@@ -16,8 +16,8 @@ import io.quorate.kv.tree.TreeError;
 import io.quorate.memory.AbandonedRequest;
 import io.quorate.memory.Account;
 import io.quorate.server.activity.Requester;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.zookeeper.login.ClientIdentities;
 import io.quorate.zookeeper.wire.Answer;
 import io.quorate.zookeeper.wire.FrameDecoder;
@@ -298,7 +298,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     session = Optional.of(attached);
     port.activity()
         .noteLease(
-            port.activity().keyspace(Keyspaces.OF_TREES),
+            port.activity().keyspace(KeyspaceEntry.OF_TREES),
             attached.id(),
             new Requester(address, ""));
     outbox.begin(attached.zxid(), out -> handshake.accept(attached, out));
@@ -497,7 +497,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
       TreeRequests target = requests;
       port.admission()
           .admit(
-              Keyspaces.OF_TREES,
+              KeyspaceEntry.OF_TREES,
               recorded.effect(),
               Math.clamp(executingBytes, 0, Integer.MAX_VALUE / 2),
               endTurn -> onEventLoop(() -> execute(target, batch, recorded, endTurn)));

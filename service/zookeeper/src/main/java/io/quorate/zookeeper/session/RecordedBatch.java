@@ -7,8 +7,8 @@ import io.quorate.server.activity.KeyspaceTraffic;
 import io.quorate.server.activity.RequestActivity;
 import io.quorate.server.activity.Requester;
 import io.quorate.server.call.Effect;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.rpc.RequestKeys;
 import io.quorate.server.rpc.RequestTimer;
 import io.quorate.server.rpc.RequestTimer.Stage;
@@ -93,7 +93,7 @@ final class RecordedBatch {
   /// @param sizes of the answers
   /// @param portNanos the present time on the clock of [Received#time]
   void answered(List<Answer> answers, int[] sizes, long portNanos) {
-    KeyspaceTraffic keyspace = activity.keyspace(Keyspaces.OF_TREES);
+    KeyspaceTraffic keyspace = activity.keyspace(KeyspaceEntry.OF_TREES);
     long now = activity.now();
     for (int i = 0; i < answers.size(); i++) {
       TreeError error = answers.get(i).error();
@@ -105,7 +105,7 @@ final class RecordedBatch {
 
   /// The connection has ended before the answers.
   void lost(long portNanos) {
-    KeyspaceTraffic keyspace = activity.keyspace(Keyspaces.OF_TREES);
+    KeyspaceTraffic keyspace = activity.keyspace(KeyspaceEntry.OF_TREES);
     long now = activity.now();
     for (Received each : batch) {
       var request = new Finished(each, address, 0, "CONNECTION_LOSS", true);

@@ -94,7 +94,7 @@ final class FormatSurface {
               "members and keyspaces",
               4,
               "server.cluster.ClusterState",
-              "VERSION_WITH_TIMELINE"));
+              "VERSION_WITH_TAGS"));
 
   private FormatSurface() {}
 

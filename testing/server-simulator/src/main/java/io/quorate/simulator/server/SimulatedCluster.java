@@ -122,7 +122,7 @@ class SimulatedCluster implements Application, Cluster<Machine>, AutoCloseable {
                     id -> Member.added(id.value(), List.of(SimulatedServer.url(id.value())), false))
                 .toList(),
             new ClusterState().auth(),
-            new Catalogue(new TreeMap<>(), world.age().lastGroup()),
+            new Catalogue(List.of(), world.age().lastGroup()),
             PlacementSettings.DEFAULT,
             new UsedRevisions(new TreeMap<>(), isPinned ? 0 : world.age().revision()));
     Map<NodeId, MemoryDisk> disks = new TreeMap<>();

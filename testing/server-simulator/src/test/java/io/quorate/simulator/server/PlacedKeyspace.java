@@ -15,10 +15,10 @@ import io.quorate.server.cluster.ClusterCommand;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceCommand;
 import io.quorate.server.cluster.KeyspaceEntry;
-import io.quorate.server.cluster.KeyspaceLimits;
 import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.PlacementCommand;
 import io.quorate.server.cluster.Quota;
+import io.quorate.server.cluster.TaggedSettings;
 import io.quorate.simulator.world.Settings;
 import io.quorate.simulator.world.World;
 import java.time.Duration;
@@ -56,12 +56,12 @@ final class PlacedKeyspace implements AutoCloseable {
     submit(
         new KeyspaceCommand.Create(
             NAME,
+            KeyspaceEntry.Kind.KEYS,
             Configuration.of(ids),
             engine,
-            Quota.DEFAULT,
+            TaggedSettings.of(Quota.DEFAULT),
             10,
             true,
-            KeyspaceLimits.NONE,
             Placement.of(ids.size(), ids)));
     var _ = cluster.await(at(1, client -> client.leases()));
   }

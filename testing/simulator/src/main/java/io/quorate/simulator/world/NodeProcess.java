@@ -294,8 +294,8 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
   }
 
   @Override
-  public OptionalLong firstDropped() {
-    return node.firstDropped();
+  public OptionalLong firstDropped(long above) {
+    return node.firstDropped(above);
   }
 
   @Override

@@ -34,18 +34,14 @@ final class CreateCommand extends SettingsCommand {
 
   @Override
   public Integer call() {
-    KeyspaceOptions options = options();
+    KeyspaceOptions options = Setting.options(settings());
     KeyspaceEngine chosen =
         engine == null
             ? null
             : parseName("--engine", engine, KeyspaceEngine.values(), KeyspaceEngine::word);
     return ask(
-        client ->
-            KeyspaceReport.of(
-                chosen == null
-                    ? client.keyspaceAdmin().create(keyspace, options)
-                    : client.keyspaceAdmin().create(keyspace, chosen, options)),
+        client -> new KeyspaceReport(client.keyspaceAdmin().createInfo(keyspace, chosen, options)),
         (created, out) ->
-            out.printf("Created keyspace %s (group %d).%n", keyspace, created.group()));
+            out.printf("Created keyspace %s (group %d).%n", keyspace, created.info().getGroup()));
   }
 }

@@ -1,90 +1,60 @@
 package io.quorate.cli.keyspace;
 
+import com.fasterxml.jackson.annotation.JsonValue;
+import io.quorate.api.keyspace.KeyspaceInfo;
 import io.quorate.cli.Table;
-import io.quorate.client.Keyspace;
-import io.quorate.client.KeyspaceDetails;
+import io.quorate.client.KeyspaceEngine;
 import java.io.PrintWriter;
-import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /// A keyspace, for output.
-///
-/// @param group the number of the group that holds it
-/// @param engine the replication protocol of the group
-/// @param quotaBytes the size limit, -1 for none
-/// @param bytesInUse -1 if it is not known
-/// @param replicas the wanted number, 0 for one on every member
-/// @param retention as `--retention` takes it
-/// @param requestsPerSecond 0 for no limit
-/// @param bytesPerSecond 0 for no limit
-record KeyspaceReport(
-    String name,
-    long group,
-    String engine,
-    long quotaBytes,
-    long bytesInUse,
-    int replicas,
-    String retention,
-    long requestsPerSecond,
-    long bytesPerSecond) {
-  static KeyspaceReport of(KeyspaceDetails details) {
-    Keyspace keyspace = details.keyspace();
-    return new KeyspaceReport(
-        keyspace.name(),
-        keyspace.group(),
-        keyspace.engine().word(),
-        keyspace.quotaBytes(),
-        keyspace.bytesInUse(),
-        details.replicas(),
-        SettingText.retention(details),
-        details.requestsPerSecond(),
-        details.bytesPerSecond());
+record KeyspaceReport(KeyspaceInfo info) {
+  @JsonValue
+  Map<String, Object> json() {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("name", info.getName());
+    json.put("group", info.getGroup());
+    json.put("engine", engine());
+    for (Setting setting : Setting.values()) {
+      json.put(setting.key(), setting.jsonIn(info));
+      json.putIfAbsent("bytesInUse", info.getBytesInUse()); // follows the quota
+    }
+    return json;
+  }
+
+  private String engine() {
+    return KeyspaceEngine.of(info.getEngine()).word();
   }
 
   /// Prints a table. It has columns for replicas and limits only if a keyspace uses them.
   static void print(List<KeyspaceReport> reports, PrintWriter out) {
-    String[] titles = {
-      "NAME",
-      "GROUP",
-      "ENGINE",
-      "BYTES IN USE",
-      "QUOTA",
-      "REPLICAS",
-      "RETENTION",
-      "REQUESTS/S",
-      "BYTES/S"
-    };
-    int columns =
+    List<Setting> shown =
         reports.stream().allMatch(KeyspaceReport::hasOnlyQuota)
-            ? List.of(titles).indexOf("REPLICAS")
-            : titles.length;
-    Table table = new Table(Arrays.copyOf(titles, columns));
-    reports.forEach(report -> table.row(Arrays.copyOf(report.cells(), columns)));
+            ? List.of(Setting.QUOTA_BYTES)
+            : List.of(Setting.values());
+    Table table =
+        new Table(
+            Stream.concat(
+                    Stream.of("NAME", "GROUP", "ENGINE", "BYTES IN USE"),
+                    shown.stream().map(Setting::title))
+                .toArray(String[]::new));
+    reports.forEach(report -> table.row(report.cells(shown)));
     table.print(out);
   }
 
   private boolean hasOnlyQuota() {
-    return replicas == 0
-        && retention.equals(SettingText.SERVER)
-        && requestsPerSecond == 0
-        && bytesPerSecond == 0;
+    return Stream.of(Setting.values())
+        .noneMatch(setting -> setting != Setting.QUOTA_BYTES && setting.isSetIn(info));
   }
 
-  private String[] cells() {
-    return new String[] {
-      name,
-      Long.toString(group),
-      engine,
-      bytesInUse < 0 ? "unknown" : "%,d".formatted(bytesInUse),
-      limit(quotaBytes),
-      SettingText.replicas(replicas),
-      retention,
-      limit(requestsPerSecond),
-      limit(bytesPerSecond)
-    };
-  }
-
-  private static String limit(long value) {
-    return value <= 0 ? "none" : "%,d".formatted(value);
+  private String[] cells(List<Setting> shown) {
+    String size = info.getBytesInUse() < 0 ? "unknown" : "%,d".formatted(info.getBytesInUse());
+    return Stream.concat(
+            Stream.of(info.getName(), Long.toString(info.getGroup()), engine(), size),
+            shown.stream().map(setting -> setting.cellIn(info)))
+        .toArray(String[]::new);
   }
 }

@@ -11,6 +11,6 @@ public final class KeyspaceRoutes {
   public static Route list(EtcdClient cluster) {
     return JsonRoutes.get(
         "/api/keyspaces",
-        _ -> cluster.keyspaceAdmin().list().stream().map(KeyspaceReport::of).toList());
+        _ -> cluster.keyspaceAdmin().listInfos().stream().map(KeyspaceReport::new).toList());
   }
 }

@@ -10,7 +10,7 @@ final class ListCommand extends ClusterCommand {
   @Override
   public Integer call() {
     return ask(
-        client -> client.keyspaceAdmin().list().stream().map(KeyspaceReport::of).toList(),
+        client -> client.keyspaceAdmin().listInfos().stream().map(KeyspaceReport::new).toList(),
         KeyspaceReport::print);
   }
 }

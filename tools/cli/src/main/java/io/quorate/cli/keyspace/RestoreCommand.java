@@ -58,7 +58,7 @@ final class RestoreCommand extends ClusterCommand {
   @Parameters(
       index = "0",
       paramLabel = "NAME",
-      description = "A keyspace other than 'default' and 'zookeeper'.")
+      description = "Any keyspace, also 'default' or 'zookeeper'.")
   private String keyspace = "";
 
   @Parameters(
@@ -142,10 +142,6 @@ final class RestoreCommand extends ClusterCommand {
     var _ = parsedEndpoints();
     if (!point.isGiven()) {
       throw usageError("an archive needs --at TIME, --at latest or --revision NUMBER");
-    }
-    if (keyspace.equals("default") || keyspace.equals("zookeeper") || source.equals("zookeeper")) {
-      return failed(
-          "keyspace default and znodes return only with their cluster: run 'quorate archive extract', then 'quorate restore'");
     }
     Cipher cipher = archive.cipher();
     Path file = Files.createTempFile("quorate-restore-", ".db");

@@ -1,19 +1,22 @@
 package io.quorate.cli.keyspace;
 
+import io.quorate.api.keyspace.Retention;
 import io.quorate.cli.DurationText;
-import io.quorate.client.KeyspaceDetails;
-import io.quorate.client.KeyspaceOptions;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/// Numbers of replicas and retentions, in the form that options take and reports show.
+/// The values of settings, in the form that options take and reports show.
 public final class SettingText {
   /// The retention of a keyspace that follows the flags of the servers.
-  static final String SERVER = "server";
+  private static final String SERVER = "server";
 
   private static final String OFF = "off";
   private static final String ALL = "all";
   private static final String REVISIONS = "rev";
+
+  private static final Pattern SIZE = Pattern.compile("([0-9]{1,6}) ?([KMGT])iB?");
 
   private SettingText() {}
 
@@ -31,46 +34,53 @@ public final class SettingText {
     throw new IllegalArgumentException("use a positive number, or 'all'");
   }
 
-  public static String retention(KeyspaceDetails keyspace) {
-    if (keyspace.retainedRevisions().isPresent()) {
-      long count = keyspace.retainedRevisions().getAsLong();
-      return count == 0 ? OFF : count + REVISIONS;
-    }
-    return keyspace.retention().map(SettingText::duration).orElse(SERVER);
+  static String retention(Retention rule) {
+    return switch (rule.getRuleCase()) {
+      case PERIOD_MILLIS ->
+          rule.getPeriodMillis() == 0 ? OFF : duration(Duration.ofMillis(rule.getPeriodMillis()));
+      case REVISIONS -> rule.getRevisions() == 0 ? OFF : rule.getRevisions() + REVISIONS;
+      case RULE_NOT_SET -> SERVER;
+    };
   }
 
   /// A number needs a unit, because etcd's flag reads a bare one as hours or as revisions.
-  ///
-  /// @throws IllegalArgumentException if the text is invalid
-  public static KeyspaceOptions withRetention(KeyspaceOptions options, String text) {
+  static Retention parseRetention(String text) {
     if (text.equals(SERVER)) {
-      return options.withServerRetention();
+      return Retention.getDefaultInstance();
     } else if (text.equals(OFF)) {
-      return options.withRetainedRevisions(0);
+      return Retention.newBuilder().setRevisions(0).build();
     } else if (text.matches("[0-9]{1,18}" + REVISIONS)) {
-      return options.withRetainedRevisions(Long.parseLong(text.replace(REVISIONS, "")));
+      return Retention.newBuilder()
+          .setRevisions(Long.parseLong(text.replace(REVISIONS, "")))
+          .build();
     }
     try {
-      return options.withRetention(DurationText.parse(text));
+      return Retention.newBuilder()
+          .setPeriodMillis(DurationText.parse(text).plusNanos(999_999).toMillis())
+          .build();
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           "use a period such as 1h, revisions such as 1000rev, 'off' or 'server'", e);
     }
   }
 
-  /// The text that [#retention] returns for a keyspace with this retention.
-  ///
-  /// @throws IllegalArgumentException if the text is invalid
-  public static String normalRetention(String text) {
-    var _ = withRetention(KeyspaceOptions.NONE, text);
-    if (text.equals(SERVER) || text.equals(OFF)) {
-      return text;
-    } else if (text.endsWith(REVISIONS)) {
-      long count = Long.parseLong(text.replace(REVISIONS, ""));
-      return count == 0 ? OFF : count + REVISIONS;
+  static long parseSize(String text) {
+    Matcher size = SIZE.matcher(text);
+    return size.matches()
+        ? Long.parseLong(size.group(1)) << (10 * (1 + "KMGT".indexOf(size.group(2))))
+        : number(text, "use a whole number of bytes, or of Ki, Mi, Gi or Ti, such as 500Mi");
+  }
+
+  static long parseCount(String text) {
+    return number(text, "use a whole number, or 0 for no limit");
+  }
+
+  /// In YAML, a leading zero may mean an octal number.
+  private static long number(String text, String advice) {
+    if (!text.matches("0|[1-9][0-9]{0,18}") || Long.parseUnsignedLong(text) < 0) {
+      throw new IllegalArgumentException(advice);
     }
-    Duration period = DurationText.parse(text);
-    return period.isZero() ? OFF : duration(period);
+    return Long.parseLong(text);
   }
 
   /// Such as `1h30m`.

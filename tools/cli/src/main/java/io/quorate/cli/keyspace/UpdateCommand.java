@@ -3,6 +3,8 @@ package io.quorate.cli.keyspace;
 import io.quorate.client.KeyspaceOptions;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -16,7 +18,7 @@ import picocli.CommandLine.Parameters;
       "The keyspace stays in use, and settings that are not named stay as they are."
     })
 final class UpdateCommand extends SettingsCommand {
-  @Parameters(paramLabel = "NAME", description = "A keyspace other than 'default'.")
+  @Parameters(paramLabel = "NAME", description = "Any keyspace, also 'default' or 'zookeeper'.")
   private String keyspace = "";
 
   @Option(
@@ -28,15 +30,16 @@ final class UpdateCommand extends SettingsCommand {
 
   @Override
   public Integer call() {
-    KeyspaceOptions options = options();
-    if (options.equals(KeyspaceOptions.NONE) && !force) {
+    KeyspaceOptions options = Setting.options(settings());
+    if (settings().isEmpty() && !force) {
       throw usageError(
-          "nothing to change: use --quota-bytes, --replicas, --retention, --requests-per-second or --bytes-per-second");
+          "nothing to change: use "
+              + Stream.of(Setting.values()).map(Setting::flag).collect(Collectors.joining(", ")));
     }
     return ask(
         client -> {
           KeyspaceReport updated =
-              KeyspaceReport.of(client.keyspaceAdmin().update(keyspace, options));
+              new KeyspaceReport(client.keyspaceAdmin().updateInfo(keyspace, options));
           if (force) {
             client.keyspaceAdmin().forceMoves(keyspace);
           }
@@ -50,7 +53,8 @@ final class UpdateCommand extends SettingsCommand {
     if (optionsGiven().contains("--replicas") || force) {
       out.println("Replicas move in the background: see 'quorate placement show'.");
     }
-    if (updated.quotaBytes() > 0 && updated.bytesInUse() > updated.quotaBytes()) {
+    if (updated.info().getQuotaBytes() > 0
+        && updated.info().getBytesInUse() > updated.info().getQuotaBytes()) {
       out.println("The keyspace exceeds its quota, and refuses puts: delete keys, then compact.");
     }
     KeyspaceReport.print(List.of(updated), out);

@@ -3,8 +3,8 @@ package io.quorate.cli.tenant;
 import io.quorate.api.etcd.AuthGrpc;
 import io.quorate.api.etcd.AuthStatusRequest;
 import io.quorate.api.etcd.AuthUserListRequest;
+import io.quorate.api.keyspace.KeyspaceInfo;
 import io.quorate.client.EtcdClient;
-import io.quorate.client.KeyspaceDetails;
 import io.quorate.client.ReadLevel;
 import io.quorate.client.UserBinding;
 import java.util.Comparator;
@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 /// @param voters the number of voting members
 record Inventory(
     boolean authEnabled,
-    Map<String, KeyspaceDetails> keyspaces,
+    Map<String, KeyspaceInfo> keyspaces,
     Set<String> users,
     Map<String, UserBinding> bindings,
     long voters) {
@@ -31,8 +31,8 @@ record Inventory(
                 AuthStatusRequest.getDefaultInstance(),
                 ReadLevel.LINEARIZABLE)
             .getEnabled(),
-        client.keyspaceAdmin().list().stream()
-            .collect(Collectors.toMap(each -> each.keyspace().name(), each -> each)),
+        client.keyspaceAdmin().listInfos().stream()
+            .collect(Collectors.toMap(KeyspaceInfo::getName, each -> each)),
         Set.copyOf(
             client
                 .read(

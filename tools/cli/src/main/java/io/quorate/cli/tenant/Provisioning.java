@@ -4,11 +4,13 @@ import io.quorate.api.auth.UserAddOptions;
 import io.quorate.api.etcd.AuthGrpc;
 import io.quorate.api.etcd.AuthUserAddRequest;
 import io.quorate.api.etcd.AuthUserGetRequest;
+import io.quorate.api.keyspace.KeyspaceInfo;
+import io.quorate.cli.keyspace.Setting;
 import io.quorate.cli.keyspace.SettingText;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.client.Failure;
-import io.quorate.client.KeyspaceDetails;
+import io.quorate.client.KeyspaceEngine;
 import io.quorate.client.KeyspaceOptions;
 import io.quorate.client.ReadLevel;
 import io.quorate.client.UserBinding;
@@ -62,7 +64,7 @@ final class Provisioning {
 
   private Optional<String> engineConflict(Inventory cluster) {
     return Optional.ofNullable(cluster.keyspaces().get(tenant.name()))
-        .map(details -> details.keyspace().engine())
+        .map(info -> KeyspaceEngine.of(info.getEngine()))
         .filter(present -> present != tenant.engine().orElse(present))
         .map(present ->
             "the keyspace has the engine %s, which cannot change".formatted(present.word()));
@@ -96,9 +98,9 @@ final class Provisioning {
   /// that they gain replicas when it grows, and a later run limits them to the default.
   private void provideKeyspace(Inventory cluster) {
     int replicas = cluster.voters() < DEFAULT_REPLICAS ? 0 : DEFAULT_REPLICAS;
-    KeyspaceDetails present = cluster.keyspaces().get(tenant.name());
+    KeyspaceInfo present = cluster.keyspaces().get(tenant.name());
     Map<Setting, String> wanted = new TreeMap<>(tenant.settings());
-    if (present == null || present.replicas() < replicas) {
+    if (present == null || present.getReplicas() < replicas) {
       wanted.putIfAbsent(Setting.REPLICAS, SettingText.replicas(replicas));
     }
     if (present == null) {

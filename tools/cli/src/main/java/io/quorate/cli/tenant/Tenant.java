@@ -1,5 +1,6 @@
 package io.quorate.cli.tenant;
 
+import io.quorate.cli.keyspace.Setting;
 import io.quorate.client.KeyspaceEngine;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.quorate.cli.tenant;
 
 import io.quorate.bytes.TextEncoding;
+import io.quorate.cli.keyspace.Setting;
 import io.quorate.client.KeyspaceEngine;
 import io.quorate.server.flags.NearestName;
 import java.io.StringReader;

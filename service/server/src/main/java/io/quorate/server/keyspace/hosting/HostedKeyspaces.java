@@ -1,5 +1,6 @@
 package io.quorate.server.keyspace.hosting;
 
+import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.memory.Account;
 import io.quorate.memory.Share;
 import io.quorate.protocol.NodeId;
@@ -39,7 +40,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -70,6 +70,7 @@ public final class HostedKeyspaces implements Keyspaces {
   private final long clusterId;
   private final ClusterState state;
   private final Group<ClusterState, ClusterAnswer> cluster;
+  private final KeyspaceEntry.Defaults defaults;
   private final KeyspaceMemory memory;
   private final Group<DecisionLogMachine, DecisionLogAnswer> decisions;
   private final Scheduler scheduler;
@@ -95,7 +96,7 @@ public final class HostedKeyspaces implements Keyspaces {
   private volatile boolean treesAreSupported;
   private volatile boolean nodeQuotasAreSupported;
   private boolean isRegistered;
-  private volatile Catalogue seen = Catalogue.EMPTY;
+  private volatile Catalogue seen = Catalogue.INITIAL;
   private UsedRevisions seenRevisions = UsedRevisions.NONE;
 
   /// When a release that had to wait is tried again, in the node's time.
@@ -106,14 +107,14 @@ public final class HostedKeyspaces implements Keyspaces {
   /// Hosts the default keyspace and the decision log.
   ///
   /// @param state the state of the group `cluster`
-  /// @param defaultEntry the default keyspace, which is not in the catalogue
+  /// @param defaults from the flags of this server
   /// @param memory shared by all keyspaces
   public HostedKeyspaces(
       GroupHost node,
       long clusterId,
       ClusterState state,
       Group<ClusterState, ClusterAnswer> cluster,
-      KeyspaceEntry defaultEntry,
+      KeyspaceEntry.Defaults defaults,
       KeyspaceMemory memory,
       Scheduler scheduler,
       FounderChoice founderChoice) {
@@ -130,9 +131,11 @@ public final class HostedKeyspaces implements Keyspaces {
     this.visits = new KeyspaceVisits(node::now);
     visits.add(upkeep);
     visits.add(timeline);
-    this.hosted = Map.of(DEFAULT, host(defaultEntry));
+    this.defaults = defaults;
+    KeyspaceEntry first = state.catalogue().entries().getFirst();
+    this.hosted = node.hasDropped(first.group()) ? Map.of() : Map.of(first.name(), host(first));
     this.all = List.copyOf(hosted.values());
-    this.decisions = node.host(DECISIONS_GROUP, defaultEntry.founders(), new DecisionLogMachine());
+    this.decisions = node.host(DECISIONS_GROUP, defaults.founders(), new DecisionLogMachine());
     this.groups = groupsOf(hosted, _ -> true);
     this.groupsEverywhere = groups;
     this.readiness = new Readiness(this, state, cluster, node::now);
@@ -151,6 +154,18 @@ public final class HostedKeyspaces implements Keyspaces {
   /// The periodic work for the hosted keyspaces, which [#maintain] runs.
   public KeyspaceVisits visits() {
     return visits;
+  }
+
+  public KeyspaceEntry.Defaults defaults() {
+    return defaults;
+  }
+
+  /// A response header with only the ids of the cluster and this member.
+  public ResponseHeader header() {
+    return ResponseHeader.newBuilder()
+        .setClusterId(clusterId)
+        .setMemberId(cluster.status().engine().self().value())
+        .build();
   }
 
   /// The number of hosted keyspaces.
@@ -300,7 +315,7 @@ public final class HostedKeyspaces implements Keyspaces {
             .filter(member ->
                 !state.memberIds().contains(member)
                     || state.placementSettings().draining().contains(member)
-                    || entry.name().equals(DEFAULT))
+                    || !entry.isTenant())
             .findFirst()
             .map(member -> "member remove --force " + Long.toHexString(member.value()))
             .orElse("keyspace update --force " + entry.name());
@@ -332,13 +347,13 @@ public final class HostedKeyspaces implements Keyspaces {
     releaseRetryAt = Long.MAX_VALUE;
     Map<String, Keyspace> before = hosted;
     Map<String, Keyspace> next = new LinkedHashMap<>();
-    next.put(DEFAULT, Objects.requireNonNull(before.get(DEFAULT)));
+
     Set<Long> unhosted = node.unhosted();
     int opened = 0;
     for (KeyspaceEntry entry : now.entries()) {
       Keyspace known = before.get(entry.name());
       if (known != null && known.entry().group() == entry.group()) {
-        known.update(entry);
+        known.update(entry.withDefaults(defaults));
         if (!tryRelease(entry)) {
           next.put(entry.name(), known);
         }
@@ -370,7 +385,11 @@ public final class HostedKeyspaces implements Keyspaces {
       KeyspaceEntry entry = each.entry();
       if (each != next.get(entry.name())) {
         if (now.ofGroup(entry.group()).isEmpty()) {
-          LOG.info("dropped keyspace {} (group {})", entry.name(), entry.group());
+          LOG.info(
+              "{} keyspace {} (group {})",
+              now.byName().containsKey(entry.name()) ? "replaced" : "dropped",
+              entry.name(),
+              entry.group());
           node.drop(entry.group());
           each.release();
         } else {
@@ -387,7 +406,8 @@ public final class HostedKeyspaces implements Keyspaces {
       }
     }
     // Every member records the end of a keyspace, because all of its holders may be down.
-    now.droppedSince(seen, node.firstDropped()).forEach(node::recordDrop);
+    now.droppedSince(seen, node.firstDropped(Catalogue.INITIAL.lastGroup()))
+        .forEach(node::recordDrop);
     seen = now; // last, so that a failure repeats on the next call, which stops the server
   }
 
@@ -499,7 +519,7 @@ public final class HostedKeyspaces implements Keyspaces {
         node,
         cluster.status().engine().self(),
         clusterId,
-        entry,
+        entry.withDefaults(defaults),
         memory,
         visits,
         scheduler::execute);

@@ -10,28 +10,26 @@ import io.quorate.runtime.GroupHost;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.codec.PeerMessage.Version;
+import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.ClusterAnswer;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.FeatureSupport;
 import io.quorate.server.cluster.KeyspaceAnswer;
 import io.quorate.server.cluster.KeyspaceCommand;
 import io.quorate.server.cluster.KeyspaceEntry;
-import io.quorate.server.cluster.KeyspaceLimits;
-import io.quorate.server.cluster.KeyspaceSetting;
 import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.PlacementAnswer;
 import io.quorate.server.cluster.PlacementCommand;
 import io.quorate.server.cluster.PlacementSettings;
 import io.quorate.server.cluster.Quota;
+import io.quorate.server.cluster.TaggedSettings;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.transaction.KeyspaceLock;
 import io.quorate.transaction.Participant;
 import io.quorate.transaction.Scheduler;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -63,8 +61,7 @@ public final class KeyspaceChanges {
     this.scheduler = scheduler;
   }
 
-  /// Lists all keyspaces except the default one. This server has followed the list when `reply` is
-  /// called.
+  /// Lists all keyspaces. This server has followed the list when `reply` is called.
   public void list(Consumer<Outcome<List<KeyspaceEntry>>> reply) {
     cluster.query(
         Consistency.LINEARIZABLE,
@@ -78,25 +75,39 @@ public final class KeyspaceChanges {
         () -> ClusterState.supportsPlacement(node.clusterVersion()), scheduler);
   }
 
+  /// See [ClusterState#supportsTags].
+  public FeatureSupport tagSupport() {
+    return new FeatureSupport(() -> ClusterState.supportsTags(node.clusterVersion()), scheduler);
+  }
+
   /// Creates a keyspace with the cluster's default number of replicas, and no limit but its quota.
   public void create(
       String name, EngineName engine, Quota quota, Consumer<Outcome<KeyspaceAnswer>> reply) {
-    create(name, engine, quota, KeyspaceLimits.NONE, OptionalInt.empty(), reply);
+    create(name, engine, TaggedSettings.of(quota), reply);
   }
 
   /// Creates a keyspace. Replies when this server can read from it. Limits and a positive number of
   /// replicas need [#placementSupport].
   ///
-  /// @param replicas 0 for one on every member; empty for the cluster's default
+  /// @param settings without a number of replicas, the cluster's default applies
   public void create(
       String name,
       EngineName engine,
-      Quota quota,
-      KeyspaceLimits limits,
-      OptionalInt replicas,
+      TaggedSettings settings,
       Consumer<Outcome<KeyspaceAnswer>> reply) {
+    if (Catalogue.INITIAL
+        .byName()
+        .containsKey(name)) { // members of release 0.6 would not refuse it
+      reply.accept(new Outcome.Done<>(KeyspaceAnswer.Refusal.EXISTS, 0));
+      return;
+    }
     prepareCreation(
-        name, engine, quota, limits, replicas, command -> create(command, reply), reply);
+        name,
+        KeyspaceEntry.Kind.ofNew(name),
+        engine,
+        settings,
+        command -> create(command, reply),
+        reply);
   }
 
   /// Creates a keyspace that refuses clients until [#endRestore]. Needs [#placementSupport].
@@ -104,23 +115,23 @@ public final class KeyspaceChanges {
   /// @param former is dropped without being asked, since it may have no majority, and passes on its
   ///   settings; null if there is none
   public void beginRestore(
-      String name, @Nullable KeyspaceEntry former, Consumer<Outcome<KeyspaceAnswer>> reply) {
+      String name,
+      KeyspaceEntry.Kind kind,
+      @Nullable KeyspaceEntry former,
+      Consumer<Outcome<KeyspaceAnswer>> reply) {
     Consumer<KeyspaceCommand.Create> begin =
         command ->
             change(
                 new KeyspaceCommand.BeginRestore(former == null ? 0 : former.group(), command),
                 reply);
     if (former == null) {
-      EngineName engine = keyspaces.find(Keyspaces.DEFAULT).orElseThrow().entry().engine();
-      prepareCreation(
-          name, engine, Quota.DEFAULT, KeyspaceLimits.NONE, OptionalInt.empty(), begin, reply);
+      prepareCreation(name, kind, keyspaces.defaults().engine(), TaggedSettings.NONE, begin, reply);
     } else {
       prepareCreation(
           name,
-          former.engine(),
-          former.quota(),
-          former.limits(),
-          OptionalInt.of(former.placement().replicas()),
+          kind,
+          former.withDefaults(keyspaces.defaults()).engine(),
+          former.allSettings(),
           begin,
           reply);
     }
@@ -133,17 +144,17 @@ public final class KeyspaceChanges {
   /// Chooses the founders and passes the command to `submit`, or passes a refusal to `reply`.
   private void prepareCreation(
       String name,
+      KeyspaceEntry.Kind kind,
       EngineName engine,
-      Quota quota,
-      KeyspaceLimits limits,
-      OptionalInt replicas,
+      TaggedSettings settings,
       Consumer<KeyspaceCommand.Create> submit,
       Consumer<Outcome<KeyspaceAnswer>> reply) {
     keyspaces.refresh(outcome -> {
       int count =
-          name.equals(Keyspaces.OF_TREES)
-              ? 0
-              : replicas.orElse(state.placementSettings().defaultReplicas());
+          switch (KeyspaceEntry.Policy.of(name)) {
+            case CLUSTER -> 0;
+            case TENANT -> settings.replicas().orElse(state.placementSettings().defaultReplicas());
+          };
       Consumer<Collection<NodeId>> found =
           founders -> {
             if (founders.isEmpty()) {
@@ -154,12 +165,12 @@ public final class KeyspaceChanges {
             submit.accept(
                 new KeyspaceCommand.Create(
                     name,
+                    kind,
                     Configuration.of(founders),
                     engine,
-                    quota,
+                    settings,
                     KEYSPACES_MAX,
                     count > 0 || canCheck(),
-                    limits,
                     placement));
           };
       if (!(outcome instanceof Outcome.Done<?>)) {
@@ -175,7 +186,7 @@ public final class KeyspaceChanges {
   /// Changes settings of a keyspace. Replies when this server applies them. Needs
   /// [#placementSupport].
   public void update(
-      String name, List<KeyspaceSetting> settings, Consumer<Outcome<KeyspaceAnswer>> reply) {
+      String name, TaggedSettings settings, Consumer<Outcome<KeyspaceAnswer>> reply) {
     changeExisting(name, group -> new KeyspaceCommand.Update(group, settings), reply);
   }
 

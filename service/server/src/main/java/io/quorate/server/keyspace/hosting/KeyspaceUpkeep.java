@@ -45,7 +45,8 @@ final class KeyspaceUpkeep implements KeyspaceDuty {
   void prepare(List<Keyspace> hosted, AutoCompaction wanted, long now) {
     compaction = wanted;
     // Every server has the default keyspace, so an empty one needs no memory kept for it.
-    boolean shares = hosted.size() - (hosted.getFirst().size().bytesInUse() == 0 ? 1 : 0) > 1;
+    boolean shares =
+        hosted.size() > 2 || (hosted.size() == 2 && hosted.getFirst().size().bytesInUse() != 0);
     if (hosted != seenKeyspaces || shares != sharesMemory) {
       for (Keyspace each : hosted) {
         each.shareMemory(shares);

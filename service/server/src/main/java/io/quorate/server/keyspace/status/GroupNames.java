@@ -1,6 +1,7 @@
 package io.quorate.server.keyspace.status;
 
-import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.cluster.Catalogue;
+import io.quorate.server.cluster.KeyspaceEntry;
 import java.util.Optional;
 
 /// What the groups of a server store, in words. Operators see the numbers of groups in logs and
@@ -11,14 +12,9 @@ public final class GroupNames {
   /// @param keyspace the keyspace that the group stores, if it stores one
   /// @return empty if the group is unknown
   public static Optional<String> of(long group, Optional<String> keyspace) {
-    if (group == Keyspaces.CLUSTER_GROUP) {
-      return Optional.of("cluster state");
-    } else if (group == Keyspaces.DECISIONS_GROUP) {
-      return Optional.of("decision log");
-    } else if (group == Keyspaces.DEFAULT_GROUP) {
-      return Optional.of("keyspace " + Keyspaces.DEFAULT);
-    }
-    return keyspace.map(name -> "keyspace " + name);
+    return keyspace
+        .map(name -> "keyspace " + name)
+        .or(() -> Catalogue.INITIAL.ofGroup(group).map(KeyspaceEntry::title));
   }
 
   /// The name and the number: `keyspace orders (group 1000)`.

@@ -12,16 +12,16 @@ import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.Outcome;
-import io.quorate.server.auth.AuthCommand;
+import io.quorate.server.cluster.AuthCommand;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceAnswer;
 import io.quorate.server.cluster.KeyspaceCommand;
 import io.quorate.server.cluster.KeyspaceEntry;
-import io.quorate.server.cluster.KeyspaceLimits;
 import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.MemberCommand;
 import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.Quota;
+import io.quorate.server.cluster.TaggedSettings;
 import io.quorate.server.cluster.TimelineCommand;
 import io.quorate.server.flags.AutoCompaction;
 import io.quorate.server.keyspace.KeyspaceMemory;
@@ -74,12 +74,12 @@ class HostedKeyspacesTest {
           1,
           new KeyspaceCommand.Create(
                   "orders",
+                  KeyspaceEntry.Kind.KEYS,
                   Configuration.of(other),
                   EngineName.RAFT,
-                  Quota.of(0),
+                  TaggedSettings.of(Quota.of(0)),
                   1,
                   false,
-                  KeyspaceLimits.NONE,
                   moving)
               .encode());
       keyspaces.reconcile();
@@ -106,7 +106,7 @@ class HostedKeyspacesTest {
       keyspaces.changes().create("orders", EngineName.RAFT, Quota.of(0), answer::complete);
       assertThat(answer.get(20, TimeUnit.SECONDS))
           .isEqualTo(new Outcome.Refused<>(Outcome.Reason.NO_LEADER));
-      assertThat(state.catalogue().entries()).isEmpty();
+      assertThat(state.catalogue().furtherEntries()).isEmpty();
     }
   }
 
@@ -143,7 +143,7 @@ class HostedKeyspacesTest {
               answered ->
                   assertThat(((Outcome.Done<KeyspaceAnswer>) answered.outcome()).result())
                       .isEqualTo(KeyspaceAnswer.Refusal.NOT_FOUND));
-      assertThat(state.catalogue().entries())
+      assertThat(state.catalogue().furtherEntries())
           .extracting(KeyspaceEntry::group)
           .containsExactly(1001L);
     }
@@ -190,7 +190,7 @@ class HostedKeyspacesTest {
       assertThat(supportsLeases(keyspaces)).as("it was never started").isTrue();
       state.apply(2, new MemberCommand.Publish(2, "b", List.of()).encode());
       assertThat(supportsLeases(keyspaces)).as("it may run an earlier release").isFalse();
-      var keyspace = keyspaces.find(Keyspaces.DEFAULT).orElseThrow();
+      var keyspace = keyspaces.find(KeyspaceEntry.DEFAULT).orElseThrow();
       keyspace.keys().replica().apply(1, KvCodec.encode(new Command.GrantLease(1, 5)));
       keyspace.requestVisit(); // as after a command from the log
       assertThat(supportsLeases(keyspaces)).isTrue();
@@ -212,12 +212,12 @@ class HostedKeyspacesTest {
           3,
           new KeyspaceCommand.Create(
                   "orders",
+                  KeyspaceEntry.Kind.KEYS,
                   Configuration.of(other),
                   EngineName.RAFT,
-                  Quota.of(0),
+                  TaggedSettings.of(Quota.of(0)),
                   1,
                   false,
-                  KeyspaceLimits.NONE,
                   growing)
               .encode());
       keyspaces.reconcile();
@@ -323,12 +323,7 @@ class HostedKeyspacesTest {
         7,
         state,
         node.host(Keyspaces.CLUSTER_GROUP, state),
-        new KeyspaceEntry(
-            Keyspaces.DEFAULT,
-            Keyspaces.DEFAULT_GROUP,
-            Configuration.of(List.of(SELF)),
-            EngineName.RAFT,
-            Quota.of(0)),
+        new KeyspaceEntry.Defaults(Configuration.of(List.of(SELF)), EngineName.RAFT, Quota.of(0)),
         new KeyspaceMemory(new MemoryAccounts(MemoryTable.ofHeap(1L << 30)), StoreOptions.DEFAULT),
         scheduler,
         (_, reply) -> reply.accept(List.of()));

@@ -24,7 +24,7 @@ public final class CommittedPlacement implements Observer.OnRun {
 
   private final Function<NodeId, ClusterState> stateOfServer;
   private final Map<Long, Engine.Status> newestByGroup = new TreeMap<>();
-  private Catalogue catalogue = Catalogue.EMPTY;
+  private Catalogue catalogue = Catalogue.INITIAL;
   private PlacementSettings settings = PlacementSettings.DEFAULT;
   private List<NodeId> members = List.of();
   private long appliedIndex;

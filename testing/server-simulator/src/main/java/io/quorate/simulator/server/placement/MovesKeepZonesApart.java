@@ -16,7 +16,7 @@ public final class MovesKeepZonesApart implements Observer.OnRun {
 
   private final CommittedPlacement committed;
   private final World world;
-  private Catalogue last = Catalogue.EMPTY;
+  private Catalogue last = Catalogue.INITIAL;
 
   public MovesKeepZonesApart(CommittedPlacement committed, World world) {
     this.committed = committed;

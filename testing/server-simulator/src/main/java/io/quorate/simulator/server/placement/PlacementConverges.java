@@ -95,7 +95,7 @@ public final class PlacementConverges {
     return committed
         .catalogue()
         .ofGroup(group.number())
-        .filter(entry -> !entry.name().equals(KeyspaceEntry.OF_TREES))
+        .filter(KeyspaceEntry::isTenant)
         .isPresent();
   }
 

@@ -1,4 +1,4 @@
-package io.quorate.server.auth;
+package io.quorate.server.cluster.user;
 
 import io.quorate.bytes.Bytes;
 import java.util.Comparator;

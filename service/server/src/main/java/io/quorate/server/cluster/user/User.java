@@ -1,5 +1,6 @@
-package io.quorate.server.auth;
+package io.quorate.server.cluster.user;
 
+import io.quorate.server.cluster.AuthState;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -26,21 +27,21 @@ public record User(
     return roles.contains(AuthState.ROOT);
   }
 
-  User withPassword(Optional<String> hash, long revision) {
+  public User withPassword(Optional<String> hash, long revision) {
     return new User(hash, revision, roles, binding);
   }
 
-  User withBinding(Optional<KeyspaceBinding> changed) {
+  public User withBinding(Optional<KeyspaceBinding> changed) {
     return new User(passwordHash, passwordRevision, roles, changed);
   }
 
-  User withRole(String role) {
+  public User withRole(String role) {
     SortedSet<String> more = new TreeSet<>(roles);
     more.add(role);
     return new User(passwordHash, passwordRevision, more, binding);
   }
 
-  User withoutRole(String role) {
+  public User withoutRole(String role) {
     SortedSet<String> fewer = new TreeSet<>(roles);
     fewer.remove(role);
     return new User(passwordHash, passwordRevision, fewer, binding);

@@ -1,4 +1,4 @@
-package io.quorate.server.auth;
+package io.quorate.server.cluster.user;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Encoder;
@@ -8,15 +8,15 @@ import java.util.List;
 
 /// A set of keys, stored as ranges that are sorted and neither overlap nor touch. So one search
 /// tells whether it contains a range that several permissions cover together.
-final class KeySet {
-  static final KeySet EMPTY = new KeySet(List.of());
+public final class KeySet {
+  public static final KeySet EMPTY = new KeySet(List.of());
 
   /// Greater than all keys. The end of a range is exclusive, so an empty key never is one.
   private static final Bytes NO_END = Bytes.EMPTY;
 
   /// @param end exclusive
   private record Interval(Bytes start, Bytes end) {
-    static Interval of(KeyRange range) {
+    public static Interval of(KeyRange range) {
       if (range.end().isEmpty()) {
         return new Interval(range.key(), new Encoder().raw(range.key()).u8(0).toBytes());
       }
@@ -40,7 +40,7 @@ final class KeySet {
   }
 
   /// The keys that are in at least one of these ranges.
-  static KeySet of(List<KeyRange> ranges) {
+  public static KeySet of(List<KeyRange> ranges) {
     List<Interval> merged = new ArrayList<>();
     ranges.stream()
         .map(Interval::of)
@@ -57,7 +57,7 @@ final class KeySet {
   }
 
   /// Whether all keys of the range are in the set. An empty range counts as its first key.
-  boolean contains(KeyRange range) {
+  public boolean contains(KeyRange range) {
     int low = 0;
     int high = intervals.size();
     while (low < high) {

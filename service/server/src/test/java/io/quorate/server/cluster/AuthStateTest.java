@@ -1,12 +1,13 @@
-package io.quorate.server.auth;
+package io.quorate.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
-import io.quorate.server.auth.AuthAnswer.Changed;
-import io.quorate.server.auth.AuthAnswer.Refusal;
-import io.quorate.server.cluster.ClusterAnswer;
-import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.cluster.AuthAnswer.Changed;
+import io.quorate.server.cluster.AuthAnswer.Refusal;
+import io.quorate.server.cluster.user.KeyRange;
+import io.quorate.server.cluster.user.Permission;
+import io.quorate.server.cluster.user.User;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

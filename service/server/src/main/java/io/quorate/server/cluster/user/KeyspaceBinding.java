@@ -1,4 +1,4 @@
-package io.quorate.server.auth;
+package io.quorate.server.cluster.user;
 
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;

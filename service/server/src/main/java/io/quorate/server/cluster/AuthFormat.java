@@ -1,8 +1,13 @@
-package io.quorate.server.auth;
+package io.quorate.server.cluster;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
+import io.quorate.server.cluster.user.KeyRange;
+import io.quorate.server.cluster.user.KeyspaceBinding;
+import io.quorate.server.cluster.user.Permission;
+import io.quorate.server.cluster.user.Role;
+import io.quorate.server.cluster.user.User;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.SortedMap;

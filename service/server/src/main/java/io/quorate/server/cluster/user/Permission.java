@@ -1,4 +1,4 @@
-package io.quorate.server.auth;
+package io.quorate.server.cluster.user;
 
 import java.io.IOException;
 
@@ -13,7 +13,7 @@ public enum Permission {
   }
 
   /// The number in logs and snapshots.
-  int number() {
+  public int number() {
     return switch (this) {
       case READ -> 0;
       case WRITE -> 1;
@@ -21,7 +21,7 @@ public enum Permission {
     };
   }
 
-  static Permission of(int number) throws IOException {
+  public static Permission of(int number) throws IOException {
     return switch (number) {
       case 0 -> READ;
       case 1 -> WRITE;

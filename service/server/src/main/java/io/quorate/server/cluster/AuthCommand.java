@@ -1,9 +1,11 @@
-package io.quorate.server.auth;
+package io.quorate.server.cluster;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
-import io.quorate.server.cluster.ClusterCommand;
+import io.quorate.server.cluster.user.KeyRange;
+import io.quorate.server.cluster.user.KeyspaceBinding;
+import io.quorate.server.cluster.user.Permission;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Optional;

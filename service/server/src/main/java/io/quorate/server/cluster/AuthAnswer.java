@@ -1,6 +1,4 @@
-package io.quorate.server.auth;
-
-import io.quorate.server.cluster.ClusterAnswer;
+package io.quorate.server.cluster;
 
 /// The result of an [AuthCommand].
 public sealed interface AuthAnswer extends ClusterAnswer {

@@ -1,4 +1,4 @@
-package io.quorate.server.auth;
+package io.quorate.server.cluster.user;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

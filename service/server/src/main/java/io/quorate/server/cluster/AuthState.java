@@ -1,7 +1,10 @@
-package io.quorate.server.auth;
+package io.quorate.server.cluster;
 
 import io.quorate.bytes.Bytes;
-import io.quorate.server.auth.AuthAnswer.Refusal;
+import io.quorate.server.cluster.AuthAnswer.Refusal;
+import io.quorate.server.cluster.user.KeyspaceBinding;
+import io.quorate.server.cluster.user.Role;
+import io.quorate.server.cluster.user.User;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;

@@ -1,0 +1,99 @@
+package io.quorate.server.cluster;
+
+import io.quorate.bytes.Decoder;
+import io.quorate.bytes.Encoder;
+import io.quorate.protocol.Configuration;
+import io.quorate.protocol.EngineName;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// How a snapshot of the [ClusterState] stores the [Catalogue]. Rows that are as in a new cluster
+/// are left out.
+enum CatalogueFormat {
+  /// Up to release 0.4: names, founders, engines and quotas.
+  PLAIN,
+  /// Also limits and placements.
+  PLACED,
+  /// From release 0.7 on: any keyspace, with its kind and tagged settings.
+  TAGGED;
+
+  /// The oldest format that can hold a catalogue.
+  static CatalogueFormat of(Catalogue catalogue) {
+    List<KeyspaceEntry> stored = stored(catalogue);
+    if (stored.stream()
+        .anyMatch(each -> KeyspaceEntry.needsTags(each.name(), each.kind(), each.settings()))) {
+      return TAGGED;
+    }
+    return stored.stream().anyMatch(KeyspaceEntry::hasLimitsOrPlacement) ? PLACED : PLAIN;
+  }
+
+  private static List<KeyspaceEntry> stored(Catalogue catalogue) {
+    return catalogue.entries().getFirst().equals(Catalogue.FIRST_KEYSPACE)
+        ? catalogue.furtherEntries()
+        : catalogue.entries();
+  }
+
+  void write(Catalogue catalogue, Encoder out) {
+    List<KeyspaceEntry> stored = stored(catalogue);
+    out.u64(catalogue.lastGroup()).u32(stored.size());
+    for (KeyspaceEntry entry : stored) {
+      out.text(entry.name()).u64(entry.group());
+      KeyspaceCommand.writeFounders(entry.founders(), out);
+      out.u8(KeyspaceCommand.number(entry.engine()));
+      switch (this) {
+        case PLAIN -> out.u64(entry.quota().number());
+        case PLACED ->
+            UntaggedSettings.writeLimits(entry.settings(), out.u64(entry.quota().number()));
+        case TAGGED -> {
+          entry.kind().writeTo(out);
+          entry.settings().writeTo(out);
+        }
+      }
+      if (this != PLAIN) {
+        entry.placement().writeTo(out);
+        out.flag(entry.isRestoring());
+      }
+    }
+  }
+
+  Catalogue read(Decoder<IOException> in) throws IOException {
+    long lastGroup = in.u64();
+    List<KeyspaceEntry> entries = new ArrayList<>();
+    for (int count = in.u32(); count > 0; count--) {
+      entries.add(readEntry(in));
+    }
+    return new Catalogue(entries, lastGroup);
+  }
+
+  private KeyspaceEntry readEntry(Decoder<IOException> in) throws IOException {
+    String name = in.text();
+    long group = in.u64();
+    Configuration founders =
+        new Configuration(List.copyOf(MemberFormat.readIds(in)), List.of(), List.of());
+    EngineName engine = KeyspaceCommand.engine(in.u8());
+    return switch (this) {
+      case PLAIN -> new KeyspaceEntry(name, group, founders, engine, Quota.of(in.u64()));
+      case PLACED ->
+          new KeyspaceEntry(
+              name,
+              group,
+              KeyspaceEntry.Kind.ofNew(name),
+              founders,
+              engine,
+              TaggedSettings.of(Quota.of(in.u64())).after(UntaggedSettings.readLimits(in)),
+              Placement.read(in),
+              in.flag());
+      case TAGGED ->
+          new KeyspaceEntry(
+              name,
+              group,
+              KeyspaceEntry.Kind.read(in),
+              founders,
+              engine,
+              TaggedSettings.read(in),
+              Placement.read(in),
+              in.flag());
+    };
+  }
+}

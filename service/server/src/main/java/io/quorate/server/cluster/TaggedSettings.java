@@ -1,0 +1,119 @@
+package io.quorate.server.cluster;
+
+import com.google.protobuf.Message;
+import io.quorate.api.keyspace.Retention;
+import io.quorate.api.keyspace.UpdateKeyspaceRequest;
+import io.quorate.bytes.Bytes;
+import io.quorate.bytes.Decoder;
+import io.quorate.bytes.Encoder;
+import io.quorate.client.KeyspaceOptions;
+import io.quorate.server.flags.AutoCompaction;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/// The settings of a keyspace, or a change of some of them. Immutable.
+///
+/// They are the fields of [UpdateKeyspaceRequest], and are stored with their tags. So commands,
+/// snapshots and backups carry a new setting without knowing it.
+@SuppressWarnings("exports") // only this module uses the message and the encoding
+public record TaggedSettings(UpdateKeyspaceRequest fields) {
+  public static final TaggedSettings NONE =
+      new TaggedSettings(UpdateKeyspaceRequest.getDefaultInstance());
+
+  /// Those that a request names.
+  public static TaggedSettings in(Message request) {
+    return new TaggedSettings(
+        KeyspaceOptions.in(request).copyTo(UpdateKeyspaceRequest.newBuilder()).build());
+  }
+
+  public static TaggedSettings of(Quota quota) {
+    return NONE.withQuota(quota);
+  }
+
+  /// Empty if the default applies.
+  public Optional<Quota> quota() {
+    return fields.getQuotaBytes() == 0
+        ? Optional.empty()
+        : Optional.of(Quota.of(fields.getQuotaBytes()));
+  }
+
+  /// 0 for a replica on every member.
+  public OptionalInt replicas() {
+    return fields.hasReplicas() ? OptionalInt.of(fields.getReplicas()) : OptionalInt.empty();
+  }
+
+  /// How much history the keyspace keeps; empty if the flags of its leader decide.
+  public Optional<AutoCompaction> retention() {
+    Retention rule = fields.getRetention();
+    if (rule.getPeriodMillis() != 0) {
+      return Optional.of(new AutoCompaction.Periodic(Duration.ofMillis(rule.getPeriodMillis())));
+    } else if (rule.getRevisions() != 0) {
+      return Optional.of(new AutoCompaction.Revisions(rule.getRevisions()));
+    }
+    return rule.getRuleCase() == Retention.RuleCase.RULE_NOT_SET
+        ? Optional.empty()
+        : Optional.of(new AutoCompaction.Off());
+  }
+
+  /// 0 for no limit.
+  public long requestsPerSecond() {
+    return fields.getRequestsPerSecond();
+  }
+
+  /// 0 for no limit.
+  public long bytesPerSecond() {
+    return fields.getBytesPerSecond();
+  }
+
+  public TaggedSettings withQuota(Quota quota) {
+    return new TaggedSettings(fields.toBuilder().setQuotaBytes(quota.number()).build());
+  }
+
+  public TaggedSettings withReplicas(int count) {
+    return new TaggedSettings(fields.toBuilder().setReplicas(count).build());
+  }
+
+  public TaggedSettings withoutQuota() {
+    return new TaggedSettings(fields.toBuilder().clearQuotaBytes().build());
+  }
+
+  TaggedSettings withoutReplicas() {
+    return new TaggedSettings(fields.toBuilder().clearReplicas().build());
+  }
+
+  /// These settings after a change. Replicas compare their snapshots, so each meaning has one form
+  /// in the result: a setting that has its default is absent.
+  public TaggedSettings after(TaggedSettings change) {
+    UpdateKeyspaceRequest.Builder next = fields.toBuilder();
+    change
+        .fields
+        .getAllFields()
+        .forEach((field, value) -> {
+          if (value.equals(NONE.fields.getField(field))) {
+            next.clearField(field);
+          } else {
+            next.setField(field, value);
+          }
+        });
+    change.quota().ifPresent(quota -> next.setQuotaBytes(quota.number()));
+    if (change.retention().equals(Optional.of(new AutoCompaction.Off()))) {
+      next.setRetention(Retention.newBuilder().setRevisions(0));
+    }
+    return new TaggedSettings(next.build());
+  }
+
+  /// Whether there is nothing but a quota, as up to release 0.4.
+  public boolean hasOnlyQuota() {
+    return withoutQuota().equals(NONE);
+  }
+
+  public void writeTo(Encoder out) {
+    out.bytes(Bytes.wrap(fields.toByteArray()));
+  }
+
+  public static TaggedSettings read(Decoder<IOException> in) throws IOException {
+    return new TaggedSettings(UpdateKeyspaceRequest.parseFrom(in.bytes().toArray()));
+  }
+}
