@@ -70,6 +70,10 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
     Optional<ClusterVersion> pin = pin(options);
     Path log = options.logFolder();
     LocalMember localMember = auto.member().orElseGet(() -> localMember(options, tls, log));
+    DataOwner owner = new DataOwner(options, localMember.self());
+    if (hasData(options)) {
+      owner.check();
+    }
     LOG.info(
         "starting node {} ({}) of cluster {}, compatible with etcd {}",
         localMember.self(),
@@ -103,6 +107,7 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
     try {
       pin.ifPresent(version -> pin(live, version));
       auto.bindTo(live.handle());
+      owner.record();
       if (!localMember.founder()) {
         locateOthers(live, localMember, options, tls);
       }
