@@ -1,8 +1,10 @@
 package io.quorate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.grpc.ServiceDescriptor;
+import io.grpc.Status;
 import io.quorate.api.election.ElectionGrpc;
 import io.quorate.api.etcd.AuthGrpc;
 import io.quorate.api.etcd.ClusterGrpc;
@@ -17,6 +19,7 @@ import io.quorate.api.etcd.SnapshotRequest;
 import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.etcd.WatchGrpc;
 import io.quorate.api.lock.LockGrpc;
+import io.quorate.grpc.RefusedRequestException;
 import io.quorate.server.call.ApiMethod;
 import io.quorate.server.call.Audit;
 import io.quorate.server.call.Effect;
@@ -83,6 +86,33 @@ class MethodTableTest {
         .extracting(ApiMethod::shortName)
         .containsExactlyInAnyOrder(
             "Lease/LeaseKeepAlive", "Session/Open", "Session/Close", "Archives/Report");
+  }
+
+  @Test
+  void a_request_without_room_to_be_parsed_gets_a_retryable_error_if_its_row_allows_that() {
+    assertThat(refusedWith(Status.Code.UNAVAILABLE))
+        .contains(
+            "KV/Range",
+            "Watch/Watch",
+            "Lease/LeaseGrant",
+            "Lease/LeaseTimeToLive",
+            "Cluster/MemberList");
+    assertThat(refusedWith(Status.Code.RESOURCE_EXHAUSTED))
+        .contains("KV/Put", "KV/Txn", "Lock/Lock", "Cluster/MemberAdd");
+  }
+
+  private static List<String> refusedWith(Status.Code code) {
+    return METHODS.stream()
+        .filter(method -> refusal(method).getCode() == code)
+        .map(ApiMethod::shortName)
+        .toList();
+  }
+
+  private static Status refusal(ApiMethod<?, ?> method) {
+    RequestParser<?> parser = method.newParser(RequestParser.Limits.NONE);
+    return assertThrows(
+            RefusedRequestException.class, () -> parser.parse(new byte[0], 0, 0, _ -> false))
+        .status();
   }
 
   @Test

@@ -5,7 +5,6 @@ import io.quorate.memory.Account;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.server.call.Call;
 import io.quorate.server.call.Effect;
-import io.quorate.server.call.Repeat;
 import io.quorate.server.call.UnaryCall;
 import io.quorate.server.call.Work;
 import io.quorate.server.cluster.Catalogue;
@@ -104,8 +103,7 @@ public final class Admission implements MetricSource, KeyspaceDuty {
       call.listen(limit);
     }
     if (!offer(call.keyspace(), effect, call.requestBytes(), turn -> begin(call, turn))) {
-      Repeat repeat = effect.isChange() ? Repeat.NEVER : Repeat.ALWAYS;
-      call.fail(Errors.withoutEffect(repeat.error(Reason.OVERLOADED)));
+      call.fail(Errors.withoutEffect(call.repeat().error(Reason.OVERLOADED)));
     }
   }
 

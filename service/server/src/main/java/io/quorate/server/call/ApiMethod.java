@@ -1,11 +1,13 @@
 package io.quorate.server.call;
 
 import io.grpc.MethodDescriptor;
+import io.quorate.runtime.Outcome.Reason;
 import io.quorate.server.auth.Access;
 import io.quorate.server.keyspace.request.ReadOptions;
 import io.quorate.server.rpc.MessageEncoder;
 import io.quorate.server.rpc.PartEncoder;
 import io.quorate.server.rpc.RangeStreamEncoder;
+import io.quorate.server.rpc.RequestParser;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -67,6 +69,19 @@ public record ApiMethod<Q, A>(
 
   public boolean has(Handler.Trait trait) {
     return handler.traits().contains(trait);
+  }
+
+  /// A parser whose error for overload follows [#repeat].
+  public RequestParser<Q> newParser(RequestParser.Limits limits) {
+    return new RequestParser<>(
+        descriptor, limits, () -> repeatOfUnparsed().error(Reason.OVERLOADED));
+  }
+
+  /// The empty request stands for an unparsed one, unless the method has both reads and writes.
+  private Repeat repeatOfUnparsed() {
+    @SuppressWarnings("unchecked") // the prototype has the type of the request
+    Q empty = (Q) RequestParser.prototype(descriptor);
+    return repeat instanceof Repeat.IfReadOnly<?> ? Repeat.NEVER : repeat.apply(empty);
   }
 
   /// An encoder for a long response over gRPC.

@@ -134,7 +134,7 @@ final class KvService {
             Reach.KEYSPACE,
             RequiredAccess::txn,
             Work::ofTxn,
-            txn -> Work.isReadOnly(txn) ? Repeat.ALWAYS : Repeat.NEVER,
+            new Repeat.IfReadOnly<>(Work::isReadOnly),
             Audit.keys(WriteFields::txn),
             List.of("kv/txn"),
             Handler.with(selector.atReplica(of, KvService::txn), Trait.READ_OPTIONS)),

@@ -1,9 +1,9 @@
 package io.quorate.server.forward;
 
-import io.grpc.MethodDescriptor;
 import io.quorate.bytes.Bytes;
 import io.quorate.memory.AbandonedRequest;
 import io.quorate.memory.Account;
+import io.quorate.server.call.ApiMethod;
 import io.quorate.server.rpc.RequestParser;
 
 /// A request of a forwarded call. It is parsed within this member's limits, because the forwarding
@@ -28,11 +28,10 @@ final class ServedRequest {
   /// The request counts until it is [released][#release].
   ///
   /// @throws io.quorate.grpc.RefusedRequestException if it would take too much memory
-  <Q> Q parse(MethodDescriptor<Q, ?> method, Bytes message) {
+  <Q> Q parse(ApiMethod<Q, ?> method, Bytes message) {
     var limits =
         new RequestParser.Limits(parts.workers().responses().bytesMax(), memory.bytesMax());
-    return new RequestParser<>(method, limits)
-        .parse(message.toArray(), message.length(), 0, this::charge);
+    return method.newParser(limits).parse(message.toArray(), message.length(), 0, this::charge);
   }
 
   private boolean charge(long bytes) {

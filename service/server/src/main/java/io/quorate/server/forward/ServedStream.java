@@ -1,6 +1,5 @@
 package io.quorate.server.forward;
 
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.bytes.Bytes;
 import io.quorate.grpc.ClientHeadroom;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// parse them and call the service, with all events of the stream in their order.
 final class ServedStream<Q, A> implements Answers<A>, MemberStream.Listener {
   private final Executor nodeThread;
-  private final MethodDescriptor<Q, A> method;
+  private final ApiMethod<Q, A> method;
   private final ForwardingParts parts;
   private final Executor serviceThread;
   private final ReplicaEnd end;
@@ -39,7 +38,7 @@ final class ServedStream<Q, A> implements Answers<A>, MemberStream.Listener {
   // Owned by the service's thread.
   private Requests<Q> service = new DeferredRequests<>();
 
-  private ServedStream(ForwardingParts parts, MethodDescriptor<Q, A> method, ReplicaEnd end) {
+  private ServedStream(ForwardingParts parts, ApiMethod<Q, A> method, ReplicaEnd end) {
     this.nodeThread = parts.calls()::execute;
     this.parts = parts;
     this.method = method;
@@ -53,7 +52,7 @@ final class ServedStream<Q, A> implements Answers<A>, MemberStream.Listener {
       List<Step> steps,
       ForwardedRequest request,
       ReplicaEnd end) {
-    ServedStream<Q, A> call = new ServedStream<>(parts, method.descriptor(), end);
+    ServedStream<Q, A> call = new ServedStream<>(parts, method, end);
     end.send(ReplicaResponse.Kind.ACCEPTED, Bytes.EMPTY);
     call.execute(() -> {
       request.noteUse();
@@ -156,7 +155,9 @@ final class ServedStream<Q, A> implements Answers<A>, MemberStream.Listener {
 
   @Override
   public void send(A answer) {
-    end.send(ReplicaResponse.Kind.MESSAGE, Wire.encode(method.getResponseMarshaller(), answer));
+    end.send(
+        ReplicaResponse.Kind.MESSAGE,
+        Wire.encode(method.descriptor().getResponseMarshaller(), answer));
   }
 
   @Override

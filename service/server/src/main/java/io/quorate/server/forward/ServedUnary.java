@@ -64,7 +64,7 @@ final class ServedUnary<A> implements Reply<A>, MemberStream.Listener {
         () -> {
           request.noteUse();
           try {
-            Q parsed = call.request.parse(method.descriptor(), message);
+            Q parsed = call.request.parse(method, message);
             new UnaryCall<>(method, request.head(), parsed, call).begin(steps);
           } catch (RefusedRequestException e) {
             call.fail(Errors.withoutEffect(e.status()));

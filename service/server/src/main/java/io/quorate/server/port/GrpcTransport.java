@@ -68,9 +68,15 @@ public record GrpcTransport(Api api, Hint hint, int requestBytesMax) {
           .computeIfAbsent(
               Objects.requireNonNull(method.descriptor().getServiceName()),
               ServerServiceDefinition::builder)
-          .addMethod(BoundedMarshaller.around(define(method, keyspace), requestBytesMax, limits));
+          .addMethod(defineBounded(method, keyspace, limits));
     }
     return services.values().stream().map(ServerServiceDefinition.Builder::build).toList();
+  }
+
+  private <Q, A> ServerMethodDefinition<Q, A> defineBounded(
+      ApiMethod<Q, A> method, Optional<String> keyspace, RequestParser.Limits limits) {
+    return BoundedMarshaller.around(
+        define(method, keyspace), requestBytesMax, method.newParser(limits));
   }
 
   <Q, A> ServerMethodDefinition<Q, A> define(ApiMethod<Q, A> method, Optional<String> keyspace) {

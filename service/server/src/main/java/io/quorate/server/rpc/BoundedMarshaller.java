@@ -32,15 +32,14 @@ public record BoundedMarshaller<Q>(
   ///
   /// @param requestBytesMax the value of `--max-request-bytes`
   public static <Q, A> ServerMethodDefinition<Q, A> around(
-      ServerMethodDefinition<Q, A> definition, int requestBytesMax, RequestParser.Limits limits) {
+      ServerMethodDefinition<Q, A> definition, int requestBytesMax, RequestParser<Q> parser) {
     MethodDescriptor<Q, A> method = definition.getMethodDescriptor();
     int ordinary = RequestLimits.messageBytesMax(requestBytesMax);
     int longest =
         TransactionsGrpc.SERVICE_NAME.equals(method.getServiceName())
             ? RequestLimits.transactionBytesMax(requestBytesMax)
             : ordinary;
-    Marshaller<Q> requests =
-        new BoundedMarshaller<>(new RequestParser<>(method, limits), longest, ordinary);
+    Marshaller<Q> requests = new BoundedMarshaller<>(parser, longest, ordinary);
     return ServerMethodDefinition.create(
         method.toBuilder(requests, method.getResponseMarshaller()).build(),
         definition.getServerCallHandler());

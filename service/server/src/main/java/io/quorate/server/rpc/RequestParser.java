@@ -5,13 +5,11 @@ import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.Status;
-import io.quorate.api.etcd.RangeRequest;
 import io.quorate.grpc.RefusedRequestException;
-import io.quorate.runtime.Outcome.Reason;
 import java.io.IOException;
+import java.util.function.Supplier;
 
 /// Parses the requests of a method, from clients and from members that forward them. It skips
 /// unknown fields, and charges the memory of a message before it allocates it. Thread-safe.
@@ -48,16 +46,15 @@ public final class RequestParser<Q> {
   private final Parser<? extends Message> parser;
   private final RequestShape shape;
   private final Limits limits;
+  private final Supplier<Status> overloaded;
 
-  /// Clients repeat reads and streams only after `UNAVAILABLE`.
-  private final boolean isRepeatable;
-
-  public RequestParser(MethodDescriptor<Q, ?> method, Limits limits) {
+  /// @param overloaded the error for a request that finds no room
+  public RequestParser(MethodDescriptor<Q, ?> method, Limits limits, Supplier<Status> overloaded) {
     Message prototype = prototype(method);
     this.parser = DiscardUnknownFieldsParser.wrap(prototype.getParserForType());
     this.shape = RequestShape.of(prototype.getDescriptorForType());
     this.limits = limits;
-    this.isRepeatable = method.getType() != MethodType.UNARY || prototype instanceof RangeRequest;
+    this.overloaded = overloaded;
   }
 
   /// The empty request of a method.
@@ -105,8 +102,7 @@ public final class RequestParser<Q> {
       throw new RefusedRequestException(TOO_LONG);
     }
     if (!memory.charge(bytes)) {
-      throw new RefusedRequestException(
-          isRepeatable ? Errors.ofRepeatable(Reason.OVERLOADED) : Errors.of(Reason.OVERLOADED));
+      throw new RefusedRequestException(overloaded.get());
     }
   }
 

@@ -44,7 +44,11 @@ public final class TreeAudit {
 
   /// A new ACL changes rights, so it counts as administration.
   private boolean isRecorded(TreeChange change) {
-    return recordsAll ? !(change instanceof TreeChange.Check) : change instanceof TreeChange.SetAcl;
+    return switch (change) {
+      case TreeChange.SetAcl _ -> true;
+      case TreeChange.Create _, TreeChange.SetData _, TreeChange.Delete _ -> recordsAll;
+      case TreeChange.Check _ -> false;
+    };
   }
 
   /// Logs the changes of writes, and then lets the client know their outcome.

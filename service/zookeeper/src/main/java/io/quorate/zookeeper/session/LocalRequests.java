@@ -97,11 +97,16 @@ final class LocalRequests {
 
   /// A list of children, an ACL or a `multi` may be of any length. It ends its batch.
   private static long expectedBytes(Received longRead) {
-    return longRead.request() instanceof Request.GetChildren
-            || longRead.request() instanceof Request.GetAcl
-            || longRead.request() instanceof Request.MultiRead
-        ? BATCH_BYTES_MAX
-        : LONG_READ_BYTES;
+    return longRead.request() instanceof Request.NodeRead read && isBounded(read)
+        ? LONG_READ_BYTES
+        : BATCH_BYTES_MAX;
+  }
+
+  private static boolean isBounded(Request.NodeRead read) {
+    return switch (read) {
+      case Request.Exists _, Request.GetData _, Request.CountDescendants _ -> true;
+      case Request.GetChildren _, Request.GetAcl _ -> false;
+    };
   }
 
   /// Sets or removes the watches of a request, and answers it if that is quick.

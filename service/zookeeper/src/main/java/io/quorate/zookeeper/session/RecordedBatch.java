@@ -123,10 +123,10 @@ final class RecordedBatch {
 
     @Override
     public FinishedRequest.Kind kind() {
-      return received.request() instanceof Request.Write
-              || received.request() instanceof Request.CloseSession
-          ? FinishedRequest.Kind.WRITE
-          : FinishedRequest.Kind.READ;
+      return switch (received.request()) {
+        case Request.Write _, Request.CloseSession _ -> FinishedRequest.Kind.WRITE;
+        case Request.Local _, Request.Sync _, Request.Unknown _ -> FinishedRequest.Kind.READ;
+      };
     }
 
     @Override

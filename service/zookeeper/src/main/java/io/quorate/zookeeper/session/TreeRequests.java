@@ -122,11 +122,17 @@ final class TreeRequests {
 
   /// How much memory the keyspace needs for a request.
   private static long growth(Received request) {
-    return write(request).changes().changes().stream()
-            .anyMatch(change ->
-                change instanceof TreeChange.Create || change instanceof TreeChange.SetData)
+    return write(request).changes().changes().stream().anyMatch(TreeRequests::needsRoom)
         ? request.bytes()
         : 0;
+  }
+
+  /// Rights can be revoked in a full keyspace, too.
+  private static boolean needsRoom(TreeChange change) {
+    return switch (change) {
+      case TreeChange.Create _, TreeChange.SetData _ -> true;
+      case TreeChange.SetAcl _, TreeChange.Delete _, TreeChange.Check _ -> false;
+    };
   }
 
   /// @param isAllowed whether a request was executed. The others have found the quota exceeded
