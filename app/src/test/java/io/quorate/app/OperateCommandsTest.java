@@ -160,6 +160,11 @@ class OperateCommandsTest {
     String id = succeeds("member list").split(",", -1)[0];
     assertThat(fails("member remove 1")).contains("NOT_FOUND");
     assertThat(fails("member promote " + id)).contains("can only promote a learner");
+    String name = succeeds("member list").split(", ", -1)[2];
+    assertThat(fails("member promote " + name)).contains("can only promote a learner");
+    assertThat(succeeds("move-leader " + name)).contains("from %s to %s".formatted(name, name));
+    assertThat(fails("member remove nobody")).contains("no member 'nobody'", name);
+    assertThat(fails("move-leader nobody")).contains("no member 'nobody'", name);
     assertThat(fails("move-leader 1"))
         .isEqualTo(
             "quorate move-leader: %s: FAILED_PRECONDITION: etcdserver: bad leader transferee\n"

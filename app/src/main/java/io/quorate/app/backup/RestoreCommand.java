@@ -306,7 +306,7 @@ public final class RestoreCommand extends Subcommand {
               content.znodes(),
               result.leases()),
           out(),
-          RestoreCommand::print);
+          this::print);
     }
     content
         .warnings()
@@ -411,7 +411,7 @@ public final class RestoreCommand extends Subcommand {
       output.print(DryRun.Report.of(result, read), out(), DryRun.Report::print);
       return;
     }
-    output.print(report(result, read), out(), RestoreCommand::print);
+    output.print(report(result, read), out(), this::print);
     if (result.missingLeases() > 0) {
       err()
           .printf(
@@ -457,12 +457,16 @@ public final class RestoreCommand extends Subcommand {
         read);
   }
 
-  private static void print(Report report, PrintWriter out) {
+  private String withName(String memberId) {
+    return name == null ? memberId : "%s (%s)".formatted(memberId, name);
+  }
+
+  private void print(Report report, PrintWriter out) {
     report.sources.forEach(source -> source.print(out));
     out.printf(
         "Restored member %s of cluster %s to %s. Keys: %,d, leases: %,d, users: %,d, revision:"
             + " %d%n",
-        report.memberId,
+        withName(report.memberId),
         report.clusterId,
         report.dataDir,
         report.keys,
@@ -471,10 +475,10 @@ public final class RestoreCommand extends Subcommand {
         report.revision);
   }
 
-  private static void print(Imported report, PrintWriter out) {
+  private void print(Imported report, PrintWriter out) {
     out.printf(
         "Restored member %s of cluster %s to %s. Znodes: %,d, sessions: %,d, last zxid: 0x%x%n",
-        report.memberId,
+        withName(report.memberId),
         report.clusterId,
         report.dataDir,
         report.znodes,

@@ -130,7 +130,7 @@ final class SaveCommand extends BackupWriting {
     DirectoryBackup.Result result = DirectoryBackup.write(source, name, allowsDamage, file);
     err()
         .printf(
-            "Read the whole log of keyspace %s on member %x, up to entry %d%s.%n",
+            "Read the whole log of keyspace %s on member %s, up to entry %d%s.%n",
             name,
             result.member(),
             result.lastIndex(),

@@ -2,7 +2,10 @@ package io.quorate.net;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
@@ -14,10 +17,13 @@ public final class ConnectionLog {
   private static final long QUIET_NANOS = 10_000_000_000L;
   private static final int REMEMBERED_MAX = 1024;
 
+  private static final Pattern NODE = Pattern.compile("\\bnode ([0-9a-f]{1,16})\\b");
+
   private record Topic(String remote, String kind) {}
 
   private final Logger log;
   private final LongSupplier nanoTime;
+  private volatile LongFunction<String> names = Long::toHexString;
 
   @SuppressWarnings("serial")
   private final Map<Topic, Long> saidNanos =
@@ -34,17 +40,31 @@ public final class ConnectionLog {
     this.nanoTime = nanoTime;
   }
 
+  void useNames(LongFunction<String> given) {
+    names = given;
+  }
+
+  /// Names are added to the finished text, because a refusal is worded by the peer, and is sent
+  /// with ids only.
+  private String withNames(String text) {
+    return NODE.matcher(text)
+        .replaceAll(node ->
+            Matcher.quoteReplacement(
+                "node " + names.apply(Long.parseUnsignedLong(node.group(1), 16))));
+  }
+
   /// An expected event of a peer.
   void info(long node, String kind, String text) {
     String peer = Long.toHexString(node);
     log.atLevel(isNews(new Topic(peer, kind)) ? Level.INFO : Level.DEBUG)
         .addKeyValue("peer", peer)
-        .log(text);
+        .log(() -> withNames(text));
   }
 
   /// An unexpected event that affects only one connection.
   public void warn(String remote, String kind, String text) {
-    log.atLevel(isNews(new Topic(remote, kind)) ? Level.WARN : Level.DEBUG).log(text);
+    log.atLevel(isNews(new Topic(remote, kind)) ? Level.WARN : Level.DEBUG)
+        .log(() -> withNames(text));
   }
 
   /// A fault of this program.

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 /// The connections between a node and its peers: accepts theirs and keeps one to each of them. The
 /// package description has the rules.
 ///
-/// All methods except [#traffic] must be called on the loop. The listener and the admission are
-/// called there, too.
+/// All methods except [#traffic] and [#useNames] must be called on the loop. The listener and the
+/// admission are called there, too.
 public final class PeerNetwork implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
 
@@ -54,6 +54,11 @@ public final class PeerNetwork implements AutoCloseable {
             new TrafficMeter());
     this.jitter = jitter;
     this.acceptor = new PeerAcceptor(endpoint, this::isPresent, this::addresses);
+  }
+
+  /// Sets how the log shows a node; before, it shows the id.
+  public void useNames(LongFunction<String> names) {
+    endpoint.log().useNames(names);
   }
 
   /// Listens for peers at one more address.

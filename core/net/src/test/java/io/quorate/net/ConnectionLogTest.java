@@ -29,6 +29,17 @@ class ConnectionLogTest {
   }
 
   @Test
+  void nodes_are_shown_with_their_names() {
+    try (LogLines lines = new LogLines(ConnectionLogTest.class)) {
+      ConnectionLog log = new ConnectionLog(LOG, nanoTime::get);
+      log.useNames(node -> "%x ($n%d)".formatted(node, node));
+      log.warn("10.0.0.1", "other node", "node a of cluster 1 answered in place of node b");
+      assertThat(lines.warnings())
+          .containsExactly("node a ($n10) of cluster 1 answered in place of node b ($n11)");
+    }
+  }
+
+  @Test
   void what_it_remembers_is_bounded() {
     try (LogLines lines = new LogLines(ConnectionLogTest.class)) {
       ConnectionLog log = new ConnectionLog(LOG, nanoTime::get);

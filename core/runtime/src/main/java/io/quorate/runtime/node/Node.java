@@ -633,6 +633,11 @@ public final class Node {
     context.names().use(names);
   }
 
+  /// As the log shows it. Thread-safe.
+  String nameOf(NodeId peer) {
+    return context.names().of(peer);
+  }
+
   /// Sets which commands count when an older copy compares its disk with this node's.
   public void useWriteFilter(WriteFilter filter) {
     inbox.useWriteFilter(filter);

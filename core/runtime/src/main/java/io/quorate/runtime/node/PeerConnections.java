@@ -72,6 +72,7 @@ public final class PeerConnections implements PeerListener, Admission {
     this.wakeUp = wakeUp;
     this.events = events;
     this.network = network(settings, incarnation, loop, random, this, this);
+    network.useNames(peer -> node.nameOf(new NodeId(peer)));
   }
 
   /// See [LiveNode#checkNewPeers].

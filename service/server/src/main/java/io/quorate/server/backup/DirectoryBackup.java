@@ -11,6 +11,7 @@ import io.quorate.runtime.recovery.GroupExtent;
 import io.quorate.runtime.recovery.ReadOnlyNode;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.Member;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.store.KvStateMachine;
 import io.quorate.wal.DamagedLogException;
@@ -40,12 +41,13 @@ public final class DirectoryBackup {
 
   /// What the file was made from.
   ///
+  /// @param member its name, or its id if it has none
   /// @param lastIndex of the keyspace's log, all of which is in the file
   /// @param committedIndex the entries after this one were not known to be committed
   /// @param keyspaces all of which the directory has a replica
   /// @param warnings why the file may lack acknowledged writes
   public record Result(
-      long member,
+      String member,
       long lastIndex,
       long committedIndex,
       List<String> keyspaces,
@@ -100,7 +102,7 @@ public final class DirectoryBackup {
         new BackupContent(replay(keyspace, group).store().snapshot(), state.auth(), true),
         Origin.of(keyspace, node.identity().clusterId()).withTimeline(state.timeline()));
     return new Result(
-        node.identity().nodeId(),
+        Member.nameOf(self().value(), state.members()),
         extent.lastIndex(),
         extent.decided(),
         List.copyOf(replicas().keySet()),

@@ -149,7 +149,7 @@ public final class AlarmRaiser {
             LOG.warn(
                 "alarm {} of member {} is {}",
                 alarm.type(),
-                Long.toHexString(alarm.member()),
+                Member.nameOf(alarm.member(), state.members()),
                 active ? "active" : "removed, because its cause is gone");
             onChange.accept(alarm, active);
             done.run();

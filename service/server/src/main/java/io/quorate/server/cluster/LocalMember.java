@@ -111,8 +111,8 @@ public record LocalMember(
 
   private static FlagException startedBefore(Member member, ServerOptions options) {
     return new FlagException(
-        "member %x was started before as %s, but %s does not contain its data: replace the member with 'quorate rejoin --endpoints=... %x'"
-            .formatted(member.id(), member.name(), options.dataFolder(), member.id()));
+        "member %x was started before as %s, but %s does not contain its data: replace the member with 'quorate rejoin --endpoints=... %s'"
+            .formatted(member.id(), member.name(), options.dataFolder(), member.name()));
   }
 
   private static long id(ClusterIds ids, String name) {

@@ -42,10 +42,19 @@ public record Member(
     } catch (FlagException | IllegalArgumentException e) {
       LOG.warn(
           "ignored an invalid peer address of member {}: {}; change it with 'etcdctl member update'",
-          Long.toHexString(id),
+          hasStarted() ? "%x (%s)".formatted(id, name) : Long.toHexString(id),
           e.getMessage());
       return Stream.empty();
     }
+  }
+
+  /// For messages: the name of one of these members, or the id if it has none or is not listed.
+  public static String nameOf(long id, List<Member> members) {
+    return members.stream()
+        .filter(member -> member.id == id && member.hasStarted())
+        .map(Member::name)
+        .findFirst()
+        .orElse(Long.toHexString(id));
   }
 
   public boolean hasStarted() {

@@ -67,7 +67,7 @@ class LocalMemberTest {
     assertThatThrownBy(() -> place.requireNew(options, Tls.none()))
         .isInstanceOf(FlagException.class)
         .hasMessageContaining("member %x was started before as a", place.self().value())
-        .hasMessageContaining("quorate rejoin --endpoints=... %x", place.self().value());
+        .hasMessageContaining("quorate rejoin --endpoints=... a'");
   }
 
   @Test

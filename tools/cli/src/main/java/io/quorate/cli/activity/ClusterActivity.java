@@ -25,7 +25,7 @@ public final class ClusterActivity implements AutoCloseable {
 
   private record Answer(Endpoint endpoint, @Nullable ActivityResponse response, String error) {}
 
-  private record Advertised(long memberId, Endpoint endpoint) {}
+  private record Advertised(long memberId, String name, Endpoint endpoint) {}
 
   private final List<Endpoint> endpoints;
   private final Duration timeout;
@@ -83,8 +83,8 @@ public final class ClusterActivity implements AutoCloseable {
         : new Answer(
             member.endpoint,
             null,
-            "member %x advertises this address, but another server answers; add its own address to --endpoints"
-                .formatted(member.memberId));
+            "member %s advertises this address, but another server answers; add its own address to --endpoints"
+                .formatted(member.name));
   }
 
   private Answer ask(Endpoint endpoint, ActivityRequest request) {
@@ -127,6 +127,7 @@ public final class ClusterActivity implements AutoCloseable {
           others.add(
               new Advertised(
                   member.id(),
+                  member.name().isEmpty() ? Long.toHexString(member.id()) : member.name(),
                   new Endpoint(
                       parsed.host(),
                       parsed.port(),

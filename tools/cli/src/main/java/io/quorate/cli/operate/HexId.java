@@ -3,7 +3,7 @@ package io.quorate.cli.operate;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/// Parses the ID of a lease or a member as commands print it: in hexadecimal digits.
+/// Parses the ID of a lease as commands print it: in hexadecimal digits.
 public final class HexId implements ITypeConverter<Long> {
 
   @Override

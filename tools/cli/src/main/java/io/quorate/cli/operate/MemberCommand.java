@@ -12,6 +12,7 @@ import io.quorate.api.etcd.MemberUpdateRequest;
 import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.health.SafeToStopCommand;
+import io.quorate.client.EtcdClient;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -37,7 +38,7 @@ import picocli.CommandLine.Parameters;
       "  quorate member list -w table",
       "  quorate member add n4 --peer-urls http://10.0.0.4:2380",
       "  quorate member safe-to-stop n2",
-      "  quorate member remove 8e9e05c52164694d"
+      "  quorate member remove n2"
     })
 public final class MemberCommand extends CommandGroup {
 
@@ -130,14 +131,25 @@ public final class MemberCommand extends CommandGroup {
   /// The base of commands that change one member.
   abstract static class OneMember extends RequestCommand {
     @Parameters(
-        paramLabel = "ID",
-        converter = HexId.class,
+        paramLabel = "NAME-OR-ID",
         description = "The member, as 'quorate member list' shows it.")
-    long id;
+    private String nameOrId = "";
 
-    final String sentence(String how, ResponseHeader header) {
+    abstract Answer change(EtcdClient client, long id);
+
+    @Override
+    public final Integer call() {
+      return send(client -> change(client, idOf(new MemberArgument(nameOrId), client)));
+    }
+
+    /// As it was given, so that a script which passes an ID gets the sentence of etcdctl.
+    final String shownMember(long id) {
+      return new MemberArgument(nameOrId).isId(id) ? idInSentence(id) : nameOrId;
+    }
+
+    final String sentence(long id, String how, ResponseHeader header) {
       return "Member %s %s cluster %s"
-          .formatted(idInSentence(id), how, idInSentence(header.getClusterId()));
+          .formatted(shownMember(id), how, idInSentence(header.getClusterId()));
     }
   }
 
@@ -158,20 +170,18 @@ public final class MemberCommand extends CommandGroup {
     private boolean force;
 
     @Override
-    public Integer call() {
-      return send(client -> {
-        if (force && client.keyspaceAdmin().forceRemoval(id)) {
-          return Answer.of(
-              MemberRemoveResponse.getDefaultInstance(),
-              "Member %s was removed before; keyspaces that still have it now give up its copy"
-                  .formatted(idInSentence(id)));
-        }
-        MemberRemoveResponse done =
-            client.call(
-                ClusterGrpc.getMemberRemoveMethod(),
-                MemberRemoveRequest.newBuilder().setID(id).build());
-        return Answer.of(done, sentence("removed from", done.getHeader()));
-      });
+    Answer change(EtcdClient client, long id) {
+      if (force && client.keyspaceAdmin().forceRemoval(id)) {
+        return Answer.of(
+            MemberRemoveResponse.getDefaultInstance(),
+            "Member %s was removed before; keyspaces that still have it now give up its copy"
+                .formatted(shownMember(id)));
+      }
+      MemberRemoveResponse done =
+          client.call(
+              ClusterGrpc.getMemberRemoveMethod(),
+              MemberRemoveRequest.newBuilder().setID(id).build());
+      return Answer.of(done, sentence(id, "removed from", done.getHeader()));
     }
   }
 
@@ -187,22 +197,24 @@ public final class MemberCommand extends CommandGroup {
     private List<String> addresses = List.of();
 
     @Override
-    public Integer call() {
-      return send(
-          ClusterGrpc.getMemberUpdateMethod(),
-          MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(addresses).build(),
-          done -> Answer.of(done, sentence("updated in", done.getHeader())));
+    Answer change(EtcdClient client, long id) {
+      var done =
+          client.call(
+              ClusterGrpc.getMemberUpdateMethod(),
+              MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(addresses).build());
+      return Answer.of(done, sentence(id, "updated in", done.getHeader()));
     }
   }
 
   @Command(name = "promote", header = "Gives a learner its vote.")
   static final class Promote extends OneMember {
     @Override
-    public Integer call() {
-      return send(
-          ClusterGrpc.getMemberPromoteMethod(),
-          MemberPromoteRequest.newBuilder().setID(id).build(),
-          done -> Answer.of(done, sentence("promoted in", done.getHeader())));
+    Answer change(EtcdClient client, long id) {
+      var done =
+          client.call(
+              ClusterGrpc.getMemberPromoteMethod(),
+              MemberPromoteRequest.newBuilder().setID(id).build());
+      return Answer.of(done, sentence(id, "promoted in", done.getHeader()));
     }
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.cli.operate;
 
 import io.quorate.api.etcd.MaintenanceGrpc;
 import io.quorate.api.etcd.MoveLeaderRequest;
+import io.quorate.cli.status.MemberNames;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
@@ -14,35 +15,43 @@ import picocli.CommandLine.Parameters;
     name = "move-leader",
     header = "Transfers the leadership to another member.",
     description = {"", "The leader must be one of the endpoints.", ""},
-    footer = {
-      "",
-      "Example:",
-      "  quorate move-leader 8e9e05c52164694d --endpoints 10.0.0.1:2379,10.0.0.2:2379"
-    })
+    footer = {"", "Example:", "  quorate move-leader n2 --endpoints 10.0.0.1:2379,10.0.0.2:2379"})
 public final class MoveLeaderCommand extends RequestCommand {
   @Parameters(
-      paramLabel = "ID",
-      converter = HexId.class,
+      paramLabel = "NAME-OR-ID",
       description = "The new leader, as 'quorate member list' shows it.")
-  private long target;
+  private String nameOrId = "";
 
   @Override
   public Integer call() {
     for (Endpoint endpoint : parsedEndpoints()) {
       try (EtcdClient client = connect(List.of(endpoint))) {
         if (leads(client)) {
-          print(
-              Answer.of(
-                  client.call(
-                      MaintenanceGrpc.getMoveLeaderMethod(),
-                      MoveLeaderRequest.newBuilder().setTargetID(target).build()),
-                  "Leadership transferred from %x to %x"
-                      .formatted(client.status().memberId(), target)));
-          return DONE;
+          return transfer(client);
         }
       }
     }
     return failed("no endpoint is the leader; name all members with --endpoints");
+  }
+
+  /// The answer has names if a name was given, and otherwise IDs, as with etcdctl.
+  private int transfer(EtcdClient leader) {
+    MemberArgument member = new MemberArgument(nameOrId);
+    long target;
+    try {
+      target = idOf(member, leader);
+    } catch (IllegalArgumentException e) {
+      return failed(String.valueOf(e.getMessage()));
+    }
+    String former = Long.toHexString(leader.status().memberId());
+    String sentence =
+        member.isId(target)
+            ? "Leadership transferred from %s to %x".formatted(former, target)
+            : "Leadership transferred from %s to %s"
+                .formatted(MemberNames.of(leader).getOrDefault(former, former), nameOrId);
+    MoveLeaderRequest request = MoveLeaderRequest.newBuilder().setTargetID(target).build();
+    print(Answer.of(leader.call(MaintenanceGrpc.getMoveLeaderMethod(), request), sentence));
+    return DONE;
   }
 
   private static boolean leads(EtcdClient client) {

@@ -58,6 +58,14 @@ public abstract class RequestCommand extends ClusterCommand {
     return program().isOfEtcd() ? "%16x".formatted(id) : Long.toHexString(id);
   }
 
+  /// Like etcdctl, its stand-in sends an ID without asking for the members.
+  final long idOf(MemberArgument member, EtcdClient client) {
+    return member
+        .asId()
+        .filter(_ -> program().isOfEtcd())
+        .orElseGet(() -> member.idAmong(client.members()));
+  }
+
   /// Whether IDs are printed as hexadecimal numbers.
   protected final boolean hasHexIds() {
     return hex;

@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// The names of members by their hexadecimal IDs.
-final class MemberNames {
+public final class MemberNames {
   private MemberNames() {}
 
   /// As the client's server knows them. Names only help to read the output, so there are none if
   /// the server does not answer.
-  static Map<String, String> of(EtcdClient client) {
+  public static Map<String, String> of(EtcdClient client) {
     Map<String, String> names = new TreeMap<>();
     try {
       client
