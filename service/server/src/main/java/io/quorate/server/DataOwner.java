@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +46,9 @@ final class DataOwner {
   ///
   /// @throws FlagException if the log is that of another member
   void check() {
-    if (!isRecorded()) {
+    boolean isThisFounder =
+        Objects.equals(options.ids().memberIds().get(options.name()), id.value());
+    if (!isThisFounder && !isRecorded()) {
       check(storedMembers());
     }
   }
