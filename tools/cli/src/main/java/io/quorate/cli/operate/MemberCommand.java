@@ -131,8 +131,8 @@ public final class MemberCommand extends CommandGroup {
   /// The base of commands that change one member.
   abstract static class OneMember extends RequestCommand {
     @Parameters(
-        paramLabel = "NAME-OR-ID",
-        description = "The member, as 'quorate member list' shows it.")
+        paramLabel = "ID",
+        description = "The ID or the name of the member, as 'quorate member list' shows them.")
     private String nameOrId = "";
 
     abstract Answer change(EtcdClient client, long id);

@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
     footer = {"", "Example:", "  quorate move-leader n2 --endpoints 10.0.0.1:2379,10.0.0.2:2379"})
 public final class MoveLeaderCommand extends RequestCommand {
   @Parameters(
-      paramLabel = "NAME-OR-ID",
-      description = "The new leader, as 'quorate member list' shows it.")
+      paramLabel = "ID",
+      description = "The ID or the name of the new leader, as 'quorate member list' shows them.")
   private String nameOrId = "";
 
   @Override
