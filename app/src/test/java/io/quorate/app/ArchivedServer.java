@@ -33,9 +33,9 @@ final class ArchivedServer implements AutoCloseable {
   private String login = "";
   private String out = "";
 
-  ArchivedServer(Path folder) {
+  ArchivedServer(Path folder, String... flags) {
     this.folder = folder;
-    this.server = LoneServer.start(folder.resolve("data"), port);
+    this.server = LoneServer.start(folder.resolve("data"), port, flags);
     run(0, "archive key @key");
   }
 
@@ -109,6 +109,11 @@ final class ArchivedServer implements AutoCloseable {
 
   String ask(int exitCode, String line) {
     return run(exitCode, line + connection());
+  }
+
+  /// @param err gets the messages while the command runs
+  CommandRun ask(String line, StringWriter err) {
+    return CommandRun.of(Program.QUORATE, located(line + connection()), err);
   }
 
   private String connection() {

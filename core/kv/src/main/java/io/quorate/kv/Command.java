@@ -2,6 +2,7 @@ package io.quorate.kv;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.tree.Identity;
+import io.quorate.kv.tree.RestoredNode;
 import io.quorate.kv.tree.TreeRequest;
 import io.quorate.kv.tree.UnusedNode;
 import java.util.List;
@@ -212,6 +213,22 @@ public sealed interface Command {
 
     public DeleteUnusedNodes {
       nodes = List.copyOf(nodes);
+    }
+  }
+
+  /// Restores a part of a subtree from a backup, regardless of ACLs and ZooKeeper's quotas. The
+  /// result is a [KvResponse.ChangeTree] with an answer for each node, and then for each deletion.
+  ///
+  /// @param root that of a valid [io.quorate.kv.tree.Subtree]
+  /// @param time Unix milliseconds, for the nodes whose data are written
+  /// @param bump what was added to lost counters; the tree records the largest one
+  record RestoreNodes(
+      String root, long time, int bump, List<RestoredNode> nodes, List<String> deletions)
+      implements Command {
+
+    public RestoreNodes {
+      nodes = List.copyOf(nodes);
+      deletions = List.copyOf(deletions);
     }
   }
 }

@@ -16,6 +16,8 @@ import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.ListBindingsRequest;
 import io.quorate.api.keyspace.ListKeyspacesRequest;
 import io.quorate.api.keyspace.PlacementRequest;
+import io.quorate.api.keyspace.RestoreZnodesRequest;
+import io.quorate.api.keyspace.RestoreZnodesResponse;
 import java.util.List;
 import java.util.Optional;
 import org.apiguardian.api.API;
@@ -211,5 +213,12 @@ public final class KeyspaceAdmin {
     var unused =
         calls.await(
             calls.read(KeyspacesGrpc.getContinueRestoreMethod(), request, response -> response));
+  }
+
+  /// For `quorate keyspace restore --path`, in the keyspace of this client.
+  @API(status = API.Status.INTERNAL)
+  public RestoreZnodesResponse restoreZnodes(RestoreZnodesRequest request) {
+    return calls.await(
+        calls.change(KeyspacesGrpc.getRestoreZnodesMethod(), request, response -> response));
   }
 }

@@ -84,6 +84,7 @@ final class ClientWrites implements WriteFilter {
           Command.Prepare _,
           Command.Finish _,
           Command.RestoreKeys _,
+          Command.RestoreNodes _,
           Command.GrantLease _,
           Command.RevokeLease _,
           Command.ChangeTree _ ->

@@ -27,6 +27,7 @@ import io.quorate.server.auth.Logins;
 import io.quorate.server.backup.BackupService;
 import io.quorate.server.backup.CutParts;
 import io.quorate.server.backup.KeyspaceBackup;
+import io.quorate.server.backup.ZnodeRestoreService;
 import io.quorate.server.call.Api;
 import io.quorate.server.call.ApiMethod;
 import io.quorate.server.call.KeyspaceSelector;
@@ -511,6 +512,10 @@ public final class ServerCore {
             workers);
     List<ApiMethod<?, ?>> methods = new ArrayList<>(etcd.methods());
     methods.add(new BackupService(selector, backup, stallTimeout).method());
+    methods.add(
+        new ZnodeRestoreService(
+                node::clusterVersion, scheduler::wallMillis, limits.requestBytesMax())
+            .method(selector));
     methods.add(UsageCall.method(selector, workers.longReads()));
     methods.addAll(SessionService.methods(selector, sessionIds, access::numbers, limits, workers));
     methods.addAll(new TransactionService(coordinator, inspection, workers.answers()).methods());

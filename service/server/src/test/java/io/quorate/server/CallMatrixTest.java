@@ -7,10 +7,12 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.Status;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.quorate.api.etcd.LeaseGrantRequest;
@@ -18,6 +20,10 @@ import io.quorate.api.etcd.LeaseGrpc;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.api.etcd.WatchResponse;
+import io.quorate.api.keyspace.KeyspacesGrpc;
+import io.quorate.api.keyspace.RestoreZnodesRequest;
+import io.quorate.bytes.Bytes;
+import io.quorate.kv.Command;
 import io.quorate.server.CallWay.Answer;
 import io.quorate.server.call.ApiMethod;
 import io.quorate.server.call.Handler;
@@ -38,6 +44,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -150,6 +157,7 @@ class CallMatrixTest {
       LeaseGrpc.newBlockingStub(cluster.channel(0, keyspace))
           .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build());
     }
+    cluster.create("tree", 1);
     cluster.bindUser("shop");
     Route plainest = new Route(Caller.ROOT_BY_HEADER, false, 1);
     CallWay way = way(plainest);
@@ -289,6 +297,38 @@ class CallMatrixTest {
                 sum(route.member, "quorate_keyspace_streams") == 0
                     && sum(route.member, "grpc_server_handled_total")
                         == sum(route.member, "grpc_server_started_total"));
+  }
+
+  @Test
+  void the_restore_of_a_path_is_audited_once_at_any_member() {
+    Command attach = new Command.AttachTreeSession(1, Bytes.EMPTY, 600, true);
+    for (int member = 0; member < 2; member++) {
+      cluster
+          .server(member)
+          .keyspaces()
+          .find("tree")
+          .ifPresent(tree -> tree.keys().submit(attach).join());
+    }
+    for (int member = 0; member < 2; member++) {
+      Metadata login = new Metadata();
+      login.put(
+          Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
+          cluster.token(member, "root"));
+      audit.lines.clear();
+      var _ =
+          KeyspacesGrpc.newBlockingStub(cluster.channel(member, "tree"))
+              .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(login))
+              .restoreZnodes(
+                  RestoreZnodesRequest.newBuilder().setPath("/a").addDeletions("/a/b").build());
+      cluster.server(0).server().core().audit().flush();
+      cluster.server(1).server().core().audit().flush();
+      assertThat(audit.lines)
+          .filteredOn(
+              line -> line.contains("Keyspaces.RestoreZnodes") && line.contains("result=success"))
+          .singleElement()
+          .asString()
+          .contains("user=root", "keyspace=tree path=/a znodes=0 deletions=1");
+    }
   }
 
   private static void compare(ApiMethod<?, ?> method, Route route, Seen seen, Seen expected) {

@@ -100,6 +100,13 @@ public final class CommandExecution {
         var _ = readableValues.allMatch(change); // if one is unavailable, this fails
         yield tree.apply(change);
       }
+      case Command.RestoreNodes restore -> {
+        if (!writer.hasTree()) {
+          yield KvError.HAS_OTHER_KEYS;
+        }
+        dropHistoryOfTree();
+        yield tree.apply(restore);
+      }
       case Command.DeleteUnusedNodes unused -> tree.apply(unused);
     };
   }

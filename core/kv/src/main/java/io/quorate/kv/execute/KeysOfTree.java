@@ -2,10 +2,12 @@ package io.quorate.kv.execute;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
+import io.quorate.kv.KeyValue;
 import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.kv.range.PresentKeys;
 import io.quorate.kv.tree.TreeStore;
+import java.util.Objects;
 
 /// The part of a `KvStore` that a tree uses.
 public final class KeysOfTree extends PresentKeys implements TreeStore {
@@ -63,6 +65,12 @@ public final class KeysOfTree extends PresentKeys implements TreeStore {
   @Override
   public void put(Bytes key, Bytes value, long lease) {
     var _ = writer.put(new Command.Put(key, value, lease, false, false, false));
+  }
+
+  @Override
+  public void putWithVersion(Bytes key, Bytes value, long version) {
+    long created = Objects.requireNonNull(find(key)).createRevision();
+    writer.restore(new KeyValue(key, value, created, revisions.next(), version, 0));
   }
 
   @Override

@@ -34,7 +34,7 @@ import java.util.List;
 /// revoke   = lease
 /// takeover = nothing
 /// expire   = takeover, number of the lease
-/// attach, change, unused: see [TreeCodec]
+/// attach, change, unused, restore of nodes: see [TreeCodec]
 /// end      = session in eight bytes, takeover, number of keys
 /// restore  = revision before, revision after, key-values as in [KvResultCodec]
 /// skip     = revision after
@@ -66,6 +66,9 @@ public final class KvCodec {
   /// The version of [Command.SkipRevisions].
   private static final int SKIP_VERSION = 6;
 
+  /// The version of [Command.RestoreNodes].
+  public static final int SUBTREE_VERSION = 7;
+
   /// Deeper nesting is refused, because it could exhaust the stack.
   public static final int DEPTH_MAX = 200;
 
@@ -89,6 +92,7 @@ public final class KvCodec {
   private static final int TREE_END = 18;
   private static final int RESTORE_KEYS = 19;
   private static final int SKIP_REVISIONS = 20;
+  private static final int TREE_RESTORE = 21;
 
   private static final int PREV_KV = 1;
   private static final int IGNORE_VALUE = 2;
@@ -202,6 +206,11 @@ public final class KvCodec {
       }
       case Command.EndTreeSession(var session, var takeover, var keysMax) ->
           startOfTree(head, TREE_END).u64(session).varint(takeover).varint(keysMax).toBytes();
+      case Command.RestoreNodes restore -> {
+        Encoder out = startOfTree(head, TREE_RESTORE);
+        TreeCodec.write(restore, out);
+        yield out.toBytes();
+      }
       case Command.DeleteUnusedNodes unused -> {
         Encoder out = startOfTree(head, TREE_UNUSED);
         TreeCodec.write(unused, out);
@@ -234,7 +243,7 @@ public final class KvCodec {
   public static Command decode(Bytes encoded) {
     Decoder<MalformedCommandException> in = Decoder.of(encoded, MalformedCommandException::new);
     int version = in.u8();
-    if (version < VERSION || version > SKIP_VERSION) {
+    if (version < VERSION || version > SUBTREE_VERSION) {
       throw in.malformed("unknown command version %d".formatted(version));
     }
     int kind = in.u8();
@@ -260,6 +269,7 @@ public final class KvCodec {
           case TREE_ATTACH -> TreeCodec.readAttach(in);
           case TREE_CHANGE -> TreeCodec.readChange(in, false);
           case TREE_CHANGE_WITH_QUOTAS -> TreeCodec.readChange(in, true);
+          case TREE_RESTORE -> TreeCodec.readRestore(in);
           case TREE_UNUSED -> TreeCodec.readUnused(in);
           case TREE_END ->
               new Command.EndTreeSession(in.u64(), in.varint(), Math.toIntExact(in.varint()));
@@ -270,6 +280,9 @@ public final class KvCodec {
   }
 
   private static int versionOf(int kind) {
+    if (kind == TREE_RESTORE) {
+      return SUBTREE_VERSION;
+    }
     if (kind == SKIP_REVISIONS) {
       return SKIP_VERSION;
     }

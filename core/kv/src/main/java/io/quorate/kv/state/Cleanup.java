@@ -54,6 +54,7 @@ public final class Cleanup {
           Command.Finish _,
           Command.RestoreKeys _,
           Command.GrantLease _,
+          Command.RestoreNodes _,
           Command.ChangeTree _ ->
           false;
     };

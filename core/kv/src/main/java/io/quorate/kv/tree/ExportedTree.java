@@ -5,6 +5,7 @@ import io.quorate.kv.KeyValue;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /// Turns the history of a tree's keys into its znodes: the reverse of [ImportedTree].
 public final class ExportedTree {
@@ -19,6 +20,36 @@ public final class ExportedTree {
     if (!change.isDeletion()) {
       keys.put(change.key(), change);
     }
+  }
+
+  /// As [#add(KeyValue)], but keeps a substitute for the data of a znode, such as their digest, and
+  /// no reference to the arrays of `change`.
+  public void add(KeyValue change, UnaryOperator<Bytes> substitute) {
+    Bytes value = Bytes.EMPTY;
+    if (TreeKeys.isNode(change.key()) && !change.isDeletion()) {
+      NodeValue whole = NodeValue.decode(change.value());
+      value = new NodeValue(whole.modifiedTime(), whole.data().map(substitute)).encode();
+    }
+    add(
+        new KeyValue(
+            Bytes.wrap(change.key().toArray()),
+            value,
+            change.createRevision(),
+            change.modRevision(),
+            change.version(),
+            change.lease()));
+  }
+
+  boolean hasAttributes(String path) {
+    Bytes node = TreeKeys.node(path);
+    return keys.subMap(TreeKeys.first(node), TreeKeys.end(node)).keySet().stream()
+        .anyMatch(key -> TreeKeys.attributesIn(key).isPresent());
+  }
+
+  /// The version of a key; 0 if it does not exist.
+  long versionOf(Bytes key) {
+    KeyValue found = keys.get(key);
+    return found == null ? 0 : found.version();
   }
 
   /// Whether the keys are those of a tree.

@@ -58,6 +58,7 @@ public final class Tree {
           Command.ExpireLease _,
           Command.AttachTreeSession _,
           Command.EndTreeSession _,
+          Command.RestoreNodes _,
           Command.ChangeTree _,
           Command.DeleteUnusedNodes _ ->
           false;
@@ -204,6 +205,10 @@ public final class Tree {
       results.add(i == at ? failed : new TreeResult.Failed(error));
     }
     return results;
+  }
+
+  public KvResult apply(Command.RestoreNodes restore) {
+    return new SubtreeRestore(store, restore).execute();
   }
 
   // ---- nodes that end by themselves

@@ -18,6 +18,9 @@ import java.util.function.BiConsumer;
 /// attach   = session, whether it is new, password, seconds to live
 /// change   = session, attachment, time, identities, requests
 /// unused   = nodes: each a path and a zxid
+/// restore  = root, time, bump (u32), restored nodes, deleted paths
+/// restored = path, whether it keeps its data, data, permissions, mode, time to live, created time,
+///            version, version of the permissions, children created (u32)
 /// identity = scheme, id
 /// request  = operations: each a kind, a path and
 ///   create   = mode, time to live, data, permissions
@@ -102,6 +105,59 @@ public final class TreeCodec {
         readList(in, each -> new UnusedNode(readText(each), each.varint())));
   }
 
+  public static void write(Command.RestoreNodes restore, Encoder out) {
+    write(restore.root(), out).varint(restore.time()).u32(restore.bump());
+    write(restore.nodes(), TreeCodec::write, out);
+    write(restore.deletions(), (path, to) -> write(path, to), out);
+  }
+
+  public static Command.RestoreNodes readRestore(Decoder<MalformedCommandException> in) {
+    return new Command.RestoreNodes(
+        readRoot(in),
+        in.varint(),
+        in.u32(),
+        readList(in, TreeCodec::readRestored),
+        readList(in, TreeCodec::readText));
+  }
+
+  private static String readRoot(Decoder<MalformedCommandException> in) {
+    String root = readText(in);
+    try {
+      return new Subtree(root).root();
+    } catch (IllegalArgumentException _) {
+      throw in.malformed("invalid root of a subtree");
+    }
+  }
+
+  private static void write(RestoredNode node, Encoder out) {
+    write(node.path(), out).flag(node.keepsData());
+    write(node.data(), out);
+    writeAcl(node.acl(), out);
+    out.u8(MODES.indexOf(node.mode())).varint(node.ttlMillis()).varint(node.createdTime());
+    NodeCounters floor = node.floor();
+    out.u32(floor.version()).u32(floor.aclVersion()).u32(floor.childrenCreated());
+  }
+
+  private static RestoredNode readRestored(Decoder<MalformedCommandException> in) {
+    return new RestoredNode(
+        readText(in),
+        in.flag(),
+        readData(in),
+        readAcl(in),
+        readMode(in),
+        in.varint(),
+        in.varint(),
+        new NodeCounters(in.u32(), in.u32(), in.u32()));
+  }
+
+  private static TreeChange.Mode readMode(Decoder<MalformedCommandException> in) {
+    int mode = in.u8();
+    if (mode >= MODES.size()) {
+      throw in.malformed("unknown mode %d".formatted(mode));
+    }
+    return MODES.get(mode);
+  }
+
   private static void write(TreeRequest request, Encoder out) {
     write(request.changes(), TreeCodec::write, out);
   }
@@ -131,12 +187,9 @@ public final class TreeCodec {
     String path = readText(in);
     return switch (kind) {
       case CREATE -> {
-        int mode = in.u8();
-        if (mode >= MODES.size()) {
-          throw in.malformed("unknown mode %d".formatted(mode));
-        }
+        TreeChange.Mode mode = readMode(in);
         long ttl = in.varint();
-        yield new TreeChange.Create(path, readData(in), readAcl(in), MODES.get(mode), ttl);
+        yield new TreeChange.Create(path, readData(in), readAcl(in), mode, ttl);
       }
       case DELETE -> new TreeChange.Delete(path, in.u32());
       case SET_DATA -> {

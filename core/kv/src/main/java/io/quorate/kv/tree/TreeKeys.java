@@ -18,6 +18,7 @@ import java.util.Optional;
 /// | `\0unused/a` | the node may be deleted while it is unused |
 /// | `\0session/ID/...` | ends with the session's password; its revision is the current attachment |
 /// | `\0quota/a\0...` | ends with the encoded [QuotaLimits] for `/a` |
+/// | `\0bump/a` | its version is the largest bump of a restore in the top-level node `/a` ([SubtreePlan]) |
 /// | `\0tree` | the keyspace contains a tree; its revisions tell of a restore ([Tree#markerAfterRestore]) |
 ///
 /// Requests are decided by keys and the numbers of their versions, whose files are mirrored. So a
@@ -70,6 +71,11 @@ final class TreeKeys {
     return with(node, SEPARATOR + 1, Bytes.EMPTY);
   }
 
+  /// The prefix of the keys that belong to the nodes below this one, which is not the root.
+  static Bytes ofDescendants(String path) {
+    return Bytes.utf8("\0" + path + "/");
+  }
+
   static Bytes childCreated(Bytes node) {
     return with(node, SEPARATOR, Bytes.utf8("+"));
   }
@@ -120,6 +126,10 @@ final class TreeKeys {
   }
 
   // ---- others
+
+  static Bytes bump(String path) {
+    return Bytes.utf8("\0bump" + path);
+  }
 
   static Bytes unused(Bytes node) {
     return join(UNUSED, node);

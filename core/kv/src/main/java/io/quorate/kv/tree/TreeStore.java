@@ -27,6 +27,9 @@ public interface TreeStore extends TreeSource {
   /// @param lease the one to attach the key to; 0 for none
   void put(Bytes key, Bytes value, long lease);
 
+  /// Writes an existing key without a lease, and lets its version jump to a higher one.
+  void putWithVersion(Bytes key, Bytes value, long version);
+
   /// Deletes a key if it exists.
   void delete(Bytes key);
 

@@ -260,6 +260,7 @@ public final class RandomRequests {
               Command.ExpireLease _,
               Command.AttachTreeSession _,
               Command.EndTreeSession _,
+              Command.RestoreNodes _,
               Command.ChangeTree _,
               Command.DeleteUnusedNodes _ ->
               Optional.empty();

@@ -115,6 +115,7 @@ public final class ModelStore {
           Command.ExpireLease _,
           Command.AttachTreeSession _,
           Command.EndTreeSession _,
+          Command.RestoreNodes _,
           Command.ChangeTree _,
           Command.DeleteUnusedNodes _ ->
           throw new IllegalArgumentException("not in the model: " + command);
@@ -224,6 +225,7 @@ public final class ModelStore {
           Command.ExpireLease _,
           Command.AttachTreeSession _,
           Command.EndTreeSession _,
+          Command.RestoreNodes _,
           Command.ChangeTree _,
           Command.DeleteUnusedNodes _ ->
           List.of();

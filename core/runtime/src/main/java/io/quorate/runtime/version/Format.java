@@ -37,7 +37,7 @@ public enum Format {
   JOIN_MESSAGES(since("0.6", 1)),
   DRAWN_IDENTITY(since("0.6", 1)),
   SESSION_COMMANDS(since("0.4", 2)),
-  KV_COMMANDS(since("0.4", 4), since("0.5", 5), since("0.6", 6)),
+  KV_COMMANDS(since("0.4", 4), since("0.5", 5), since("0.6", 6), since("0.7", 7)),
   KV_RESULTS(since("0.4", 1)),
   KEYSPACE_FILES(since("0.4", 2), since("0.5", 3)),
   SNAPSHOT_KEYS(since("0.4", 2)),

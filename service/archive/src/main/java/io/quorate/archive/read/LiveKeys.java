@@ -97,7 +97,10 @@ final class LiveKeys implements Closeable {
       usedBytes += ENTRY_BYTES + key.length();
     }
     long before = former == null ? 0 : former.number;
-    boolean follows = next.number == 0 ? before > 0 : next.number == before + 1;
+    // The restore of a znode raises its version with a second write in the same revision.
+    boolean isRaised =
+        former != null && former.revision == next.revision && before > 0 && next.number > before;
+    boolean follows = next.number == 0 ? before > 0 : next.number == before + 1 || isRaised;
     if (!follows && next.revision > baseRevision && brokenAt == 0) {
       brokenAt = next.revision;
     }

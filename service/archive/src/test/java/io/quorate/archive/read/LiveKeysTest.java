@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +51,17 @@ class LiveKeysTest {
           .isEqualTo(
               new LiveKeys.Figures(
                   size, model.values().stream().mapToLong(LiveKeys::hash).sum(), 20_000));
+    }
+  }
+
+  @Test
+  void a_version_may_jump_only_within_one_revision() throws IOException {
+    Bytes key = Bytes.utf8("/znode");
+    try (LiveKeys keys = new LiveKeys(folder, 1, LiveKeys.MEMORY_BYTES)) {
+      keys.add(new KeyValue(key, Bytes.EMPTY, 2, 2, 1, 0));
+      keys.add(new KeyValue(key, Bytes.EMPTY, 2, 2, 100, 0));
+      keys.add(new KeyValue(key, Bytes.EMPTY, 2, 3, 102, 0));
+      assertThat(keys.finish().brokenAt()).isEqualTo(3);
     }
   }
 }

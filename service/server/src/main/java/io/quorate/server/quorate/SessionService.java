@@ -248,6 +248,7 @@ public final class SessionService {
           Command.ExpireLease _,
           Command.AttachTreeSession _,
           Command.EndTreeSession _,
+          Command.RestoreNodes _,
           Command.ChangeTree _,
           Command.DeleteUnusedNodes _ ->
           Optional.empty();

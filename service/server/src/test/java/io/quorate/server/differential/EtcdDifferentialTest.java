@@ -154,6 +154,7 @@ class EtcdDifferentialTest {
           Command.ExpireLease _,
           Command.AttachTreeSession _,
           Command.EndTreeSession _,
+          Command.RestoreNodes _,
           Command.ChangeTree _,
           Command.DeleteUnusedNodes _ ->
           throw new IllegalArgumentException("not compared: " + command);

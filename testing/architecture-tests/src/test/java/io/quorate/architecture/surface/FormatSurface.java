@@ -54,7 +54,7 @@ final class FormatSurface {
               "runtime.session.SessionTable",
               "FORMAT"),
           new Entry(
-              Format.KV_COMMANDS, "key-value commands", 1, "kv.format.KvCodec", "SKIP_VERSION"),
+              Format.KV_COMMANDS, "key-value commands", 1, "kv.format.KvCodec", "SUBTREE_VERSION"),
           new Entry(
               Format.KV_RESULTS, "key-value results", 1, "kv.format.KvResultCodec", "VERSION"),
           new Entry(

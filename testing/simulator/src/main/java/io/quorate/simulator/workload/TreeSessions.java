@@ -7,6 +7,8 @@ import io.quorate.kv.KvError;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.tree.Acl;
 import io.quorate.kv.tree.Identity;
+import io.quorate.kv.tree.NodeCounters;
+import io.quorate.kv.tree.RestoredNode;
 import io.quorate.kv.tree.TreeAnswer;
 import io.quorate.kv.tree.TreeChange;
 import io.quorate.kv.tree.TreeRequest;
@@ -22,7 +24,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /// Clients of a tree. Each has a session, and attaches to it again after a request without an
-/// answer. They create numbered nodes, change the data of one node, and lock another one.
+/// answer. They create numbered nodes, change the data of one node, and lock another one. They also
+/// restore the first two, with counters below or above the present ones.
 ///
 /// Each client also changes a node of its own. While a connection is attached, no command of an
 /// earlier one is executed, so the versions of that node follow each other without a gap.
@@ -136,6 +139,7 @@ final class TreeSessions implements Workload {
           yield end();
         }
         case 2, 3, 4 -> holder == session ? unlock(tag) : lock(tag);
+        case 5 -> restore(tag, random);
         default -> change(requests(tag, random), tag, this::check);
       };
     }
@@ -187,6 +191,28 @@ final class TreeSessions implements Workload {
           result -> {
             isAnswered = true;
             RULE.require(result == KvError.TREE_SESSION_ENDED, "%s: %s", attach, result);
+          });
+    }
+
+    private Request restore(String tag, RandomGenerator random) {
+      String path = random.nextBoolean() ? COUNTER : QUEUE;
+      int floor = random.nextInt(2 * versions.size() + 2);
+      RestoredNode node =
+          new RestoredNode(
+              path,
+              false,
+              Optional.of(Bytes.utf8(tag)),
+              List.of(Acl.OPEN),
+              TreeChange.Mode.PERSISTENT,
+              0,
+              1,
+              new NodeCounters(floor, floor, floor));
+      Command restore = new Command.RestoreNodes(path, 1, floor, List.of(node), List.of());
+      return new Request.Change(
+          restore,
+          result -> {
+            isAnswered = true;
+            RULE.require(result instanceof KvResponse.ChangeTree, "%s: %s", restore, result);
           });
     }
 

@@ -51,6 +51,7 @@ import picocli.CommandLine.Parameters;
       "  quorate snapshot save orders.db --keyspace orders --endpoints 10.0.0.3:2379",
       "  quorate keyspace restore orders orders.db --replace",
       "  quorate keyspace restore orders-copy cluster.db --from orders",
+      "  quorate keyspace restore zookeeper cluster.db --path /kafka --replace",
       "  quorate keyspace restore look s3://bucket/prod --from orders \\",
       "    --at \"15m ago\" --key-file archive.key"
     })
@@ -96,6 +97,7 @@ final class RestoreCommand extends ClusterCommand {
           "Let --replace take a copy that may lack keys: one that a release before 0.7 has made above revision 2^31.")
   private boolean allowsDoubtful;
 
+  @Mixin private PathRestore subtree = new PathRestore();
   @Mixin private PointFlags point = new PointFlags();
   @Mixin private ArchiveFlags archive = new ArchiveFlags();
   @Mixin private TimelineFlag timeline = new TimelineFlag();
@@ -122,6 +124,7 @@ final class RestoreCommand extends ClusterCommand {
   @Override
   public Integer call() throws IOException {
     requireAtLeast(0, "--bump-revision", addedRevisions);
+    subtree.check(replaces);
     if (Locations.isArchive(location)) {
       return restoreFromArchive();
     }
@@ -161,6 +164,11 @@ final class RestoreCommand extends ClusterCommand {
 
   private int restore(Path file, @Nullable ChosenPoint chosen) throws IOException {
     try (EtcdClient client = connectForLong()) {
+      if (subtree.isGiven()) {
+        var from = new PathRestore.Source(file, sourceName(), chosen, this::warnOfDoubt);
+        show(subtree.run(client, keyspace, from, progress()), PathRestore.Report::print);
+        return DONE;
+      }
       KeyspaceUpload upload = new KeyspaceUpload(client.keyspaceAdmin(), keyspace);
       upload.reportDoubt(this::warnOfDoubt);
       if (reusesRevisions) {
