@@ -5,7 +5,7 @@ import io.quorate.server.call.OpenStreams;
 import io.quorate.server.etcd.WatchService;
 import io.quorate.server.forward.ForwardedService;
 import io.quorate.server.forward.Forwarder;
-import io.quorate.server.port.GrpcTransport;
+import io.quorate.server.forward.ReplicaHint;
 import io.quorate.server.quorate.NodeEventService;
 import io.quorate.server.rpc.WorkerThreads;
 import io.quorate.server.tenant.KeyspaceProbe;
@@ -14,9 +14,9 @@ import io.quorate.server.tenant.KeyspaceProbe;
 ///
 /// @param streams the open calls with streams
 /// @param watches etcd's `Watch` service
-record ClientServices(
+public record ClientServices(
     Api api,
-    GrpcTransport grpc,
+    ReplicaHint hint,
     KeyspaceProbe probe,
     Forwarder forwarder,
     ForwardedService forwarded,

@@ -30,7 +30,6 @@ import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.guard.Alarms;
-import io.quorate.server.health.FindingMetrics;
 import io.quorate.server.http.DebugPage;
 import io.quorate.server.http.HealthPages;
 import io.quorate.server.http.HealthSource;
@@ -42,6 +41,7 @@ import io.quorate.server.join.JoinService;
 import io.quorate.server.join.JoinTransport;
 import io.quorate.server.keyspace.hosting.DefaultKeyspace;
 import io.quorate.server.keyspace.request.KeyspaceRequests;
+import io.quorate.server.members.health.FindingMetrics;
 import io.quorate.server.metrics.CallCounts;
 import io.quorate.server.metrics.DelayMetrics;
 import io.quorate.server.metrics.MetricSource;
@@ -159,7 +159,7 @@ public final class EtcdServer implements AutoCloseable {
             StoreOptions.ofProcess(),
             logWriters);
     ServerMachine machine = new ServerMachine(options, handle, files, tls.all());
-    core.watch(machine);
+    core.members().watch(machine);
     this.inquiry =
         new MemberInquiry(
             new InquiryClient(handle.loop(), tls.peers(), options.timing().electionTimeout()),
@@ -167,7 +167,9 @@ public final class EtcdServer implements AutoCloseable {
             node.localMember().self().value());
     Optional<RestoredFrom> restored = RestoredFrom.read(options.dataFolder());
     handle.answerInquiries(asker ->
-        core.membership().clusterInfo(clusterId, options.engine().word(), restored, asker));
+        core.members()
+            .membership()
+            .clusterInfo(clusterId, options.engine().word(), restored, asker));
     if (restored.isPresent()) {
       Map<String, Long> founders =
           RestoredFrom.founders(options.dataFolder()).orElse(options.ids().memberIds());
@@ -176,7 +178,8 @@ public final class EtcdServer implements AutoCloseable {
     }
     JoinService joins = core.joinService(new JoinTransport(handle.loop(), tls.peers()));
     handle.answerJoinRequests(JoinTransport.handler(joins::answer));
-    handle.answerPageRequests(new PeerPages(clusterId, core.membership()::knownMembers)::response);
+    handle.answerPageRequests(
+        new PeerPages(clusterId, core.members().membership()::knownMembers)::response);
     var _ = live.failure().thenAccept(failure::complete);
     var _ = live.removal().thenRun(() -> removal.complete(null));
     int cores = Runtime.getRuntime().availableProcessors();
@@ -191,8 +194,14 @@ public final class EtcdServer implements AutoCloseable {
     inquirePeriodically();
     LegacyCoordinatorLog.migrate(options.dataFolder(), live);
     core.start();
-    HistoryReplacement.startIfDue(handle, core, options.dataFolder(), options.bump().count());
-    this.alarms = core.alarms(machine::shortages);
+    HistoryReplacement.startIfDue(
+        handle,
+        core.clusterState(),
+        core.keyspaces(),
+        core.serviceArea().participants(),
+        options.dataFolder(),
+        options.bump().count());
+    this.alarms = core.calls().alarms(machine::shortages);
     this.ports =
         new ServerPorts(
             options,
@@ -202,15 +211,16 @@ public final class EtcdServer implements AutoCloseable {
             tls,
             accounts.of(Share.CLIENTS));
     this.services =
-        core.services(
-            bounds.bytes(Share.CLIENTS),
-            accounts.of(Share.COMMANDS),
-            bounds.stallTimeout(),
-            live.events(),
-            alarms,
-            node::diskBytes,
-            new Logins(options.logins().bcryptCost(), tokens, workers.passwords()),
-            workers);
+        core.serviceArea()
+            .open(
+                bounds.bytes(Share.CLIENTS),
+                accounts.of(Share.COMMANDS),
+                bounds.stallTimeout(),
+                live.events(),
+                alarms,
+                node::diskBytes,
+                new Logins(options.logins().bcryptCost(), tokens, workers.passwords()),
+                workers);
     try {
       awaitReplay();
       handle.loop().call(() -> runOrFail(() -> divideFiles(loops)));
@@ -226,13 +236,13 @@ public final class EtcdServer implements AutoCloseable {
     var _ = drained.thenRunAsync(this::dismissClients, Thread::startVirtualThread);
     repeat(FILE_COUNT_INTERVAL, () -> divideFiles(loops));
     repeat(options.watchProgressInterval(), services.watches()::reportProgress);
-    repeat(RequestActivity.LOG_INTERVAL, () -> core.activity().flushLog(logWriters));
+    repeat(RequestActivity.LOG_INTERVAL, () -> core.calls().activity().flushLog(logWriters));
     // As in etcd, streams whose clients require a leader end after a while without one.
-    repeat(options.timing().electionTimeout(), core::endStreamsWithoutLeader);
+    repeat(options.timing().electionTimeout(), core.calls()::endStreamsWithoutLeader);
   }
 
   private void divideFiles(int loops) {
-    int peers = core.membership().knownMembers().size();
+    int peers = core.members().membership().knownMembers().size();
     files.divide(
         extraFiles + node.handle().openFiles() + FILES_PER_LOOP * loops + FILES_PER_PEER * peers,
         core.keyspaces().count(),
@@ -305,8 +315,8 @@ public final class EtcdServer implements AutoCloseable {
         new TenantPages(
             services.api().identities(),
             services.probe(),
-            core::hasKeyspace,
-            core.membership()::isLearner);
+            core.calls()::hasKeyspace,
+            core.members().membership()::isLearner);
     monitoring.replaceAll(tenants::confine);
     pages.replaceAll(tenants::confine);
     if (options.limits().json()) {
@@ -316,12 +326,12 @@ public final class EtcdServer implements AutoCloseable {
                   calls,
                   workers,
                   ClientPort.messageBytesMax(options),
-                  core::requiresUsers)
+                  core.calls()::requiresUsers)
               .pages());
     }
-    ports.limit().keepReserveIf(core::hasTenants);
+    ports.limit().keepReserveIf(core.calls()::hasTenants);
     ports.shareMemoryWith(services.forwarded()::holders);
-    ports.openForClients(calls, services.grpc(), pages);
+    ports.openForClients(calls, core.grpc(services), pages);
     ports.openForMonitoring(monitoring);
   }
 
@@ -415,7 +425,7 @@ public final class EtcdServer implements AutoCloseable {
     LOG.info("published local member to cluster through raft");
     LOG.info("enabled capabilities for version {}", EtcdVersion.CLUSTER);
     LOG.info("ready to serve client requests on {}", options.addresses().listenClients());
-    if (options.zooKeeper().isPresent() && !core.requiresUsers()) {
+    if (options.zooKeeper().isPresent() && !core.calls().requiresUsers()) {
       LOG.warn(
           "clients of {} can read all znodes, whatever their ACLs say; run 'quorate auth enable', or keep them away from this port",
           options.addresses().listenClients());
@@ -442,7 +452,7 @@ public final class EtcdServer implements AutoCloseable {
   @Override
   public void close() {
     if (!closing) {
-      if (!failure.isDone() && core.servesBesideOthers()) {
+      if (!failure.isDone() && core.members().servesBesideOthers()) {
         ports.dismissInTurn();
       }
       closing = true;
@@ -453,9 +463,9 @@ public final class EtcdServer implements AutoCloseable {
     services.forwarded().awaitDrained();
     node.live().close();
     workers.stopReads();
-    core.audit().flush();
+    core.calls().audit().flush();
     ports.close();
-    core.activity().flushLog(Runnable::run);
+    core.calls().activity().flushLog(Runnable::run);
     stopThreads();
   }
 
@@ -505,12 +515,12 @@ public final class EtcdServer implements AutoCloseable {
         new HealthPages(
             new HealthSource(
                 keyspace::knowsLeader,
-                core.membership()::isLearner,
-                core.keyspaces().readiness()::missingVotes,
-                core.keyspaces().readiness()::missingData,
+                core.members().membership()::isLearner,
+                core.members().readiness()::missingVotes,
+                core.members().readiness()::missingData,
                 alarms::names,
                 () ->
-                    core.hasTenants()
+                    core.calls().hasTenants()
                         ? alarms.hasCorruptClusterState()
                         : alarms.names().contains("CORRUPT"),
                 keyspace::probe,
@@ -526,7 +536,10 @@ public final class EtcdServer implements AutoCloseable {
     sources.add(new ProcessMetrics());
     List<Page> pages = new ArrayList<>(health.pages());
     pages.add(
-        new MetricsPage(sources, () -> FindingMetrics.collect(core.health()), workers.monitoring())
+        new MetricsPage(
+                sources,
+                () -> FindingMetrics.collect(core.members().health()),
+                workers.monitoring())
             .page());
     return pages;
   }
@@ -540,7 +553,7 @@ public final class EtcdServer implements AutoCloseable {
         Collections.min(List.of(options.timing().heartbeatInterval(), RECONCILE_INTERVAL_MAX)),
         () -> {
           core.reconcile();
-          if (!drained.isDone() && core.isDrainedAndRemoved()) {
+          if (!drained.isDone() && core.members().isDrainedAndRemoved()) {
             drained.complete(null);
           }
         });

@@ -6,6 +6,7 @@ import io.quorate.kv.Command;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.NodeHandle;
 import io.quorate.runtime.Outcome;
+import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.store.KvGroup;
@@ -38,7 +39,7 @@ final class HistoryReplacement {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryReplacement.class);
   private static final Backoff BACKOFF = Backoff.constant(Duration.ofMillis(100));
 
-  private final ServerCore core;
+  private final ClusterState state;
   private final HostedKeyspaces hosted;
   private final Participants keyspaces;
   private final Scheduler scheduler;
@@ -49,10 +50,16 @@ final class HistoryReplacement {
   private boolean needsTimeline;
   private boolean haveTreeSessionsEnded;
 
-  private HistoryReplacement(ServerCore core, Path record, long start, long addedRevisions) {
-    this.core = core;
-    this.hosted = core.keyspaces();
-    this.keyspaces = core.participants();
+  private HistoryReplacement(
+      ClusterState state,
+      HostedKeyspaces hosted,
+      Participants keyspaces,
+      Path record,
+      long start,
+      long addedRevisions) {
+    this.state = state;
+    this.hosted = hosted;
+    this.keyspaces = keyspaces;
     this.scheduler = hosted.scheduler();
     this.record = record;
     this.start = start;
@@ -62,12 +69,19 @@ final class HistoryReplacement {
   /// To be called before the server accepts clients.
   ///
   /// @param addedRevisions how many revisions each keyspace skips at least
-  static void startIfDue(NodeHandle node, ServerCore core, Path dataFolder, long addedRevisions)
+  static void startIfDue(
+      NodeHandle node,
+      ClusterState state,
+      HostedKeyspaces hosted,
+      Participants keyspaces,
+      Path dataFolder,
+      long addedRevisions)
       throws IOException {
     OptionalLong start = node.resumption();
     if (start.isPresent()) {
       Path record = dataFolder.resolve(QuorumRecovery.RECORD);
-      new HistoryReplacement(core, record, start.getAsLong(), addedRevisions).startIfDue();
+      new HistoryReplacement(state, hosted, keyspaces, record, start.getAsLong(), addedRevisions)
+          .startIfDue();
     }
   }
 
@@ -113,7 +127,7 @@ final class HistoryReplacement {
     timelineDone(
         "timeline %x has begun, and %s"
             .formatted(
-                core.clusterState().timeline(),
+                state.timeline(),
                 addedRevisions == 0
                     ? "revisions can repeat, because --bump-revision is 0"
                     : "all keyspaces skip revisions"));

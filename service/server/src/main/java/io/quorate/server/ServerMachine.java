@@ -3,7 +3,7 @@ package io.quorate.server;
 import io.quorate.net.tls.Tls;
 import io.quorate.runtime.NodeHandle;
 import io.quorate.server.flags.ServerOptions;
-import io.quorate.server.health.Machine;
+import io.quorate.server.members.facts.Machine;
 import io.quorate.server.port.FileBudget;
 import java.util.ArrayList;
 import java.util.List;

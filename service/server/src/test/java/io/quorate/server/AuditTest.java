@@ -95,7 +95,7 @@ class AuditTest {
       post(server, "maintenance/snapshot", "{}");
       enableUsers(server);
       post(server, "maintenance/snapshot", "{}");
-      server.server().core().audit().flush();
+      server.server().core().calls().audit().flush();
 
       String request = "user= ip=127.0.0.1 operation=Maintenance.Snapshot keyspace=default result=";
       for (LogCapture log : List.of(audit, serverLog)) {

@@ -248,8 +248,8 @@ class CallMatrixTest {
             ? (Message) responses.getMessagePrototype()
             : WatchResponse.getDefaultInstance();
     Answer answer = way.call(method, request.build(), empty);
-    cluster.server(0).server().core().audit().flush();
-    cluster.server(1).server().core().audit().flush();
+    cluster.server(0).server().core().calls().audit().flush();
+    cluster.server(1).server().core().calls().audit().flush();
     String operation = "operation=%s ".formatted(method.shortName().replace('/', '.'));
     List<String> lines =
         audit.lines.stream()
@@ -320,8 +320,8 @@ class CallMatrixTest {
               .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(login))
               .restoreZnodes(
                   RestoreZnodesRequest.newBuilder().setPath("/a").addDeletions("/a/b").build());
-      cluster.server(0).server().core().audit().flush();
-      cluster.server(1).server().core().audit().flush();
+      cluster.server(0).server().core().calls().audit().flush();
+      cluster.server(1).server().core().calls().audit().flush();
       assertThat(audit.lines)
           .filteredOn(
               line -> line.contains("Keyspaces.RestoreZnodes") && line.contains("result=success"))

@@ -99,7 +99,7 @@ final class PlacedCluster implements AutoCloseable {
             true,
             Placement.of(ids.size(), ids)));
     for (int replica : replicas) {
-      KeyspaceRoutes routes = server(replica).server().core().routes();
+      KeyspaceRoutes routes = server(replica).server().core().calls().routes();
       server(replica)
           .await(
               "a leader",
@@ -142,7 +142,7 @@ final class PlacedCluster implements AutoCloseable {
   SortedSet<NodeId> ids(int... indexes) {
     SortedSet<NodeId> ids = new TreeSet<>();
     for (int index : indexes) {
-      ids.add(server(index).server().core().memberCalls().self());
+      ids.add(server(index).server().core().context().calls().self());
     }
     return ids;
   }

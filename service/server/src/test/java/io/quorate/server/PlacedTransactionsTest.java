@@ -245,6 +245,7 @@ class PlacedTransactionsTest {
         .server(0)
         .server()
         .core()
+        .serviceArea()
         .participants()
         .find("past")
         .orElseThrow()

@@ -322,7 +322,7 @@ class TenantsTest {
     String address = ADDRESSES.getFirst();
     HttpRequest.Builder health = HttpRequest.newBuilder(URI.create(address + "/health"));
     assertThat(send(health).statusCode()).isEqualTo(200);
-    assertThat(cluster.server(0).server().core().hasKeyspace("full")).isFalse();
+    assertThat(cluster.server(0).server().core().calls().hasKeyspace("full")).isFalse();
     addTenant("full");
     assertThat(send(health).statusCode()).isEqualTo(200);
 

@@ -38,7 +38,7 @@ class UsersAfterRestartTest {
           () -> b.server().core().cluster().status().snapshotIndex() >= enabledAt);
     }
     try (TestServer b = TestServer.ofTwo("b", ports, engine, folder.resolve("b"))) {
-      assertThat(b.server().core().requiresUsers()).isTrue();
+      assertThat(b.server().core().calls().requiresUsers()).isTrue();
     }
   }
 

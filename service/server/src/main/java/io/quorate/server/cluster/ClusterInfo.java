@@ -15,17 +15,17 @@ import java.util.Optional;
 /// @param removed whether the asking server was removed from the cluster, and from all groups
 /// @param members the members as known by the answering member; may be empty
 /// @param restoredFrom the backup that the answering member began with, if it is known
-record ClusterInfo(
+public record ClusterInfo(
     long cluster,
     String engine,
     boolean removed,
     List<Member> members,
     Optional<RestoredFrom> restoredFrom) {
-  ClusterInfo {
+  public ClusterInfo {
     members = List.copyOf(members);
   }
 
-  Bytes encode() {
+  public Bytes encode() {
     Encoder out = new Encoder();
     out.u8(MemberFormat.VERSION).u64(cluster).text(engine).flag(removed);
     MemberFormat.writeMembers(members, out);

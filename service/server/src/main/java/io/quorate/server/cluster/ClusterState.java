@@ -175,7 +175,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   }
 
   /// Returns the same instance until the members change.
-  MemberList memberList() {
+  public MemberList memberList() {
     return memberList;
   }
 
@@ -271,10 +271,16 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   @Override
   public boolean freesSpace(Bytes command) {
     try {
-      ClusterCommand decoded = ClusterCommand.decode(command);
-      return decoded instanceof KeyspaceCommand.Drop
-          || decoded instanceof TimelineCommand
-          || (decoded instanceof AlarmCommand alarm && !alarm.active());
+      return switch (ClusterCommand.decode(command)) {
+        case KeyspaceCommand.Drop _, TimelineCommand _ -> true;
+        case AlarmCommand alarm -> !alarm.active();
+        case KeyspaceCommand _,
+            MemberCommand _,
+            AuthCommand _,
+            PlacementCommand _,
+            ArchiveCommand _ ->
+            false;
+      };
     } catch (IOException _) {
       return false;
     }

@@ -65,7 +65,7 @@ public record Member(
     return !Collections.disjoint(peerUrls, other.peerUrls);
   }
 
-  Member published(String asName, List<String> asClientUrls) {
+  public Member published(String asName, List<String> asClientUrls) {
     return new Member(id, asName, peerUrls, asClientUrls, learner);
   }
 

@@ -2,6 +2,7 @@ package io.quorate.server.cluster;
 
 import io.quorate.protocol.Event.ChangeRefused;
 import java.util.List;
+import java.util.Optional;
 
 /// The result of a change of the members.
 public sealed interface MemberAnswer extends ClusterAnswer {
@@ -42,8 +43,8 @@ public sealed interface MemberAnswer extends ClusterAnswer {
   /// The member is still a member. It will be removed when it has given up its replicas.
   ///
   /// @param groups the names of the groups that still need it
-  /// @param isPaused whether no move can begin
-  record Draining(List<String> groups, boolean isPaused) implements MemberAnswer {
+  /// @param obstacle what keeps the replicas from moving, with a remedy
+  record Draining(List<String> groups, Optional<String> obstacle) implements MemberAnswer {
     public Draining {
       groups = List.copyOf(groups);
     }

@@ -18,16 +18,16 @@ import java.util.function.UnaryOperator;
 /// @param byId the current members
 /// @param removed ids of removed members
 /// @param version log index of the last change
-record MemberList(SortedMap<Long, Member> byId, SortedSet<Long> removed, long version) {
-  static final MemberList EMPTY =
+public record MemberList(SortedMap<Long, Member> byId, SortedSet<Long> removed, long version) {
+  public static final MemberList EMPTY =
       new MemberList(new TreeMap<>(Long::compareUnsigned), new TreeSet<>(Long::compareUnsigned), 0);
 
-  MemberList {
+  public MemberList {
     byId = Collections.unmodifiableSortedMap(new TreeMap<>(byId));
     removed = Collections.unmodifiableSortedSet(new TreeSet<>(removed));
   }
 
-  List<Member> members() {
+  public List<Member> members() {
     return List.copyOf(byId.values());
   }
 
@@ -36,7 +36,7 @@ record MemberList(SortedMap<Long, Member> byId, SortedSet<Long> removed, long ve
   }
 
   /// The reason to refuse this command, or empty if it is allowed.
-  Optional<Refusal> refusal(MemberCommand command) {
+  public Optional<Refusal> refusal(MemberCommand command) {
     return switch (command) {
       case MemberCommand.FoundCluster _, MemberCommand.Readmit _ -> Optional.empty();
       case MemberCommand.Publish(var id, _, _) -> unless(byId.containsKey(id), Refusal.NOT_FOUND);

@@ -1,11 +1,5 @@
-/// Cluster membership: the list of members, how it changes, how each group adopts a change, and how
-/// a starting server finds its own member id.
-///
-/// Entry type: [io.quorate.server.cluster.Membership]. The members are stored in one replicated
-/// state machine, [io.quorate.server.cluster.ClusterState]. It is authoritative: the leader of each
-/// group adapts the configuration of its group to it ([io.quorate.runtime.MemberDriver]). A server
-/// that is not a member yet asks existing members over the peer port
-/// ([io.quorate.server.cluster.ClusterInfo]).
-///
-/// This package does not depend on etcd's messages or error texts.
+/// The replicated state of a cluster: its members, the [Catalogue] of its groups, its users and its
+/// alarms, with their commands and formats. [ClusterState] is the state machine, and is
+/// authoritative for all groups.
+@org.jspecify.annotations.NullMarked
 package io.quorate.server.cluster;

@@ -11,6 +11,7 @@ import io.quorate.server.cluster.AlarmList.Alarm;
 import io.quorate.server.cluster.MemberAnswer;
 import io.quorate.server.guard.Alarms;
 import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.members.change.MemberErrors;
 import io.quorate.server.rpc.Reply;
 import java.util.Collection;
 import java.util.List;

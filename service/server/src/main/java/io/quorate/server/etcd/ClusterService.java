@@ -27,10 +27,11 @@ import io.quorate.server.call.Repeat;
 import io.quorate.server.call.UnaryCall;
 import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.MemberAnswer;
-import io.quorate.server.cluster.Membership;
 import io.quorate.server.flags.AuditOptions.Topic;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.HttpUrl;
+import io.quorate.server.members.change.MemberErrors;
+import io.quorate.server.members.change.Membership;
 import io.quorate.server.rpc.OpenCall;
 import java.util.List;
 import java.util.Optional;
@@ -39,9 +40,6 @@ import java.util.stream.Stream;
 
 /// etcd's `Cluster` service, which lists and changes the members.
 final class ClusterService {
-  /// Limit for the peer addresses of one member. Every server stores them and sends them to joining
-  /// servers.
-  static final int URLS_MAX = 16;
 
   private final KeyspaceSelector selector;
   private final Membership membership;
@@ -234,7 +232,7 @@ final class ClusterService {
   }
 
   private static Optional<List<HttpUrl>> urls(List<String> texts, OpenCall reply) {
-    if (texts.size() > URLS_MAX) {
+    if (texts.size() > MemberErrors.URLS_MAX) {
       reply.fail(MemberErrors.TOO_MANY_URLS);
       return Optional.empty();
     }

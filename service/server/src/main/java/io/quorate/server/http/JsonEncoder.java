@@ -1,7 +1,10 @@
 package io.quorate.server.http;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.MessageOrBuilder;
+import com.google.protobuf.util.JsonFormat;
 import io.quorate.bytes.JsonText;
 import io.quorate.kv.KeyValue;
 import io.quorate.server.rpc.PartEncoder;
@@ -12,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes a long response as JSON, with the same text as if its message had been built.
 public final class JsonEncoder implements PartEncoder {
+  public static final JsonFormat.Printer PRINTER =
+      JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
+
   public static final String JSON = "json";
 
   private StringBuilder text = new StringBuilder();
@@ -39,7 +45,7 @@ public final class JsonEncoder implements PartEncoder {
   @Override
   public void add(KeyValue kv, FieldDescriptor field, boolean isFirst) {
     beginElement(field, isFirst);
-    text.append(JsonGateway.print(ResponseMapper.keyValue(kv)));
+    text.append(print(ResponseMapper.keyValue(kv)));
   }
 
   @Override
@@ -61,7 +67,7 @@ public final class JsonEncoder implements PartEncoder {
 
   private void addMembers(Message fields) {
     if (fields.getSerializedSize() > 0) {
-      String object = JsonGateway.print(fields);
+      String object = print(fields);
       beginMember();
       text.append(object, 1, object.length() - 1);
     }
@@ -79,5 +85,14 @@ public final class JsonEncoder implements PartEncoder {
     byte[] part = text.toString().getBytes(StandardCharsets.UTF_8);
     text = new StringBuilder();
     return part;
+  }
+
+  /// A whole message at once.
+  public static String print(MessageOrBuilder message) {
+    try {
+      return PRINTER.print(message);
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("cannot convert a message to JSON", e);
+    }
   }
 }

@@ -1,9 +1,6 @@
 package io.quorate.server.http;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import com.google.protobuf.MessageOrBuilder;
-import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -48,9 +45,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One generic handler serves all methods that have [paths][ApiMethod#paths].
 public final class JsonGateway {
-
-  private static final JsonFormat.Printer PRINTER =
-      JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
   private static final List<String> PREFIXES = List.of("/v3/", "/v3beta/");
 
@@ -293,7 +287,7 @@ public final class JsonGateway {
     TextParts text = new TextParts();
     try (Writer writer = new BufferedWriter(new OutputStreamWriter(text, StandardCharsets.UTF_8))) {
       writer.write(before);
-      PRINTER.appendTo(message, writer);
+      JsonEncoder.PRINTER.appendTo(message, writer);
       writer.write(after);
     } catch (IOException e) {
       throw new IllegalStateException("cannot convert a message to JSON", e);
@@ -337,14 +331,6 @@ public final class JsonGateway {
         };
     String hint = status.code() == 413 ? "; the server's --max-request-bytes sets the limit" : "";
     return error(status, code, status.reasonPhrase() + hint);
-  }
-
-  static String print(MessageOrBuilder message) {
-    try {
-      return PRINTER.print(message);
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("cannot convert a message to JSON", e);
-    }
   }
 
   static HttpResponseStatus httpStatus(Status status) {

@@ -40,7 +40,8 @@ record JoinRules(ServerOptions options, ClusterState state) {
     }
     String byHand =
         predecessor
-            .map(member -> "'quorate rejoin %x'".formatted(member.id()))
+            .map(member ->
+                "'quorate rejoin %s'".formatted(Member.nameOf(member.id(), state.members())))
             .orElse(
                 "'quorate member add %s --peer-urls=%s'"
                     .formatted(applicant.name(), String.join(",", applicant.peerUrls())));
@@ -63,7 +64,7 @@ record JoinRules(ServerOptions options, ClusterState state) {
                 && member.name().equals(applicant.name()) != member.sharesAddressWith(applicant))
         .findFirst()
         .map(other ->
-            "member %s is at %s; use both that name and that address or neither, or run 'quorate member update %x'"
-                .formatted(other.name(), String.join(",", other.peerUrls()), other.id()));
+            "member %s is at %s; use both that name and that address or neither, or run 'quorate member update %s'"
+                .formatted(other.name(), String.join(",", other.peerUrls()), other.name()));
   }
 }

@@ -11,15 +11,15 @@ import io.quorate.server.audit.AuditLog;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.MemberAnswer;
-import io.quorate.server.cluster.Membership;
-import io.quorate.server.etcd.MemberErrors;
 import io.quorate.server.flags.ServerOptions;
-import io.quorate.server.health.HealthChecks;
 import io.quorate.server.join.JoinAnswer.Admitted;
 import io.quorate.server.join.JoinAnswer.Empty;
 import io.quorate.server.join.JoinAnswer.Founded;
 import io.quorate.server.join.JoinAnswer.IdUsed;
 import io.quorate.server.join.JoinAnswer.Wait;
+import io.quorate.server.members.change.MemberErrors;
+import io.quorate.server.members.change.Membership;
+import io.quorate.server.members.facts.HealthChecks;
 import io.quorate.transaction.Scheduler;
 import java.time.Duration;
 import java.util.HashSet;
@@ -198,7 +198,9 @@ public final class JoinService {
                 "added {} as member {}{}",
                 ControlCharacters.escape(applicant.name()),
                 Long.toHexString(applicant.id()),
-                predecessor.map(member -> " in place of %x".formatted(member.id())).orElse(""));
+                predecessor
+                    .map(member -> " in place of its former self %x".formatted(member.id()))
+                    .orElse(""));
             audit.noteJoin(applicant, replaced);
           }
           end(

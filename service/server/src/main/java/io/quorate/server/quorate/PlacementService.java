@@ -26,10 +26,10 @@ import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.PlacementCommand;
 import io.quorate.server.cluster.PlacementSettings;
-import io.quorate.server.health.ClusterView;
-import io.quorate.server.health.GroupView;
-import io.quorate.server.health.HealthChecks;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
+import io.quorate.server.members.facts.ClusterView;
+import io.quorate.server.members.facts.GroupView;
+import io.quorate.server.members.facts.HealthChecks;
 import io.quorate.server.rpc.Reply;
 import java.util.Collection;
 import java.util.List;
@@ -132,7 +132,7 @@ public final class PlacementService {
                 id -> placement.isMoving() && !group.configuration().voters().contains(id)))
         .addAllLeaving(ids(state.memberIds(), id -> placement.leaving().contains(id)))
         .setUnderReplicated(group.isUnderReplicated())
-        .setRestoring(group.isRestoring())
+        .setRestoring(group.entry().isRestoring())
         .setHeld(group.isHeld())
         .setLostMajority(!group.hasMajority())
         .build();

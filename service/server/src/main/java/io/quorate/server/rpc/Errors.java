@@ -7,7 +7,6 @@ import io.quorate.protocol.Event.TransferRefused;
 import io.quorate.runtime.Outcome.Doubt;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.session.SessionResult;
-import io.quorate.server.watch.ChangeFeed;
 import java.util.Objects;
 
 /// The errors that clients receive. Those of etcd have its exact code and text, because clients
@@ -81,8 +80,10 @@ public final class Errors {
 
   public static final Status STOPPED = of(Reason.STOPPED);
 
+  public static final String MOVED = "quorate: the keyspace has left this member; try again";
+
   /// The replica has moved. Clients resume, and their next call is forwarded.
-  public static final Status NOT_SERVED_HERE = Status.UNAVAILABLE.withDescription(ChangeFeed.MOVED);
+  public static final Status NOT_SERVED_HERE = Status.UNAVAILABLE.withDescription(MOVED);
 
   /// Clients of etcd repeat a read at another member then.
   public static final Status VALUE_UNAVAILABLE =

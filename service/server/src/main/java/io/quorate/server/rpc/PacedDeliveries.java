@@ -2,7 +2,6 @@ package io.quorate.server.rpc;
 
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.EventExecutorGroup;
-import io.quorate.server.watch.Delivery;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -21,7 +20,7 @@ record PacedDeliveries(List<EventExecutor> loops, Executor workers) implements E
   @Override
   public void execute(Runnable task) {
     afterWrites(() -> {
-      if (task instanceof Delivery delivery && delivery.isShort()) {
+      if (task instanceof ShortTask delivery && delivery.isShort()) {
         delivery.run();
       } else {
         workers.execute(task);

@@ -1,10 +1,6 @@
 package io.quorate.server.steps;
 
 import io.quorate.server.activity.RecordedCall;
-import io.quorate.server.activity.RequestActivity;
-import io.quorate.server.admission.Admission;
-import io.quorate.server.audit.AuditLog;
-import io.quorate.server.auth.AuthStore;
 import io.quorate.server.call.Call;
 import io.quorate.server.call.Effect;
 import io.quorate.server.call.Handler;
@@ -27,44 +23,29 @@ import java.util.function.Predicate;
 /// @param internal those from the routing on, for calls that a member begins itself
 /// @param ofForwarded those after the routing, for the replica that gets a forwarded call
 public record CallSteps(List<Step> ofClient, List<Step> internal, List<Step> ofForwarded) {
-  /// What the steps work with.
-  ///
-  /// @param knowsLeader whether a keyspace has a leader, or another member has to say so
-  /// @param knewLeader whether it had one a short while ago
-  /// @param awaitsAuth whether `--initial-auth` has yet to take effect at this member
-  public record Parts(
-      Predicate<String> knowsLeader,
-      Predicate<String> knewLeader,
-      BooleanSupplier awaitsAuth,
-      AuditLog audit,
-      AuthStore users,
-      Predicate<String> hasKeyspace,
-      Predicate<String> hasReplica,
-      RequestActivity activity,
+
+  public static CallSteps of(
+      CallArea area,
       Forwarder forwarder,
-      BooleanSupplier isLearner,
       AccessGuard access,
       Alarms alarms,
-      Admission admission,
-      OpenStreams streams) {}
-
-  public static CallSteps of(Parts parts) {
-    Step route = parts.forwarder::route;
-    CallAudit audit = new CallAudit(parts.audit, parts.users::latest);
+      BooleanSupplier isLearner) {
+    Step route = forwarder::route;
+    CallAudit audit = new CallAudit(area.audit(), area.users()::latest);
     List<Step> all =
         List.of(
-            requireLeader(parts.knowsLeader, parts.knewLeader),
-            refuseWhile(parts.awaitsAuth),
+            requireLeader(area::mayHaveLeader, name -> !area.hasBeenWithoutLeader(name)),
+            refuseWhile(area::awaitsAuth),
             audit::listen,
-            new LocalLoginGuard(parts.users, parts.hasReplica, audit)::check,
-            new Boundary(parts.users, parts.hasKeyspace)::check,
-            RecordedCall.step(parts.activity),
+            new LocalLoginGuard(area.users(), area.routes()::isLocal, audit)::check,
+            new Boundary(area.users(), area::hasKeyspace)::check,
+            RecordedCall.step(area.activity()),
             route,
-            call -> refuseAtLearner(call, parts),
-            parts.access::check,
-            new AlarmGuard(parts.alarms)::check,
-            parts.admission::admit,
-            parts.streams::add,
+            call -> refuseAtLearner(call, area, isLearner),
+            access::check,
+            new AlarmGuard(alarms)::check,
+            area.admission()::admit,
+            area.streams()::add,
             Call::execute);
     int routing = all.indexOf(route);
     return new CallSteps(
@@ -100,10 +81,10 @@ public record CallSteps(List<Step> ofClient, List<Step> internal, List<Step> ofF
   }
 
   /// As in etcd, a learner only executes requests that it can answer from its own state.
-  private static void refuseAtLearner(Call<?, ?> call, Parts parts) {
+  private static void refuseAtLearner(Call<?, ?> call, CallArea area, BooleanSupplier isLearner) {
     boolean needsLeader =
         call instanceof UnaryCall<?, ?> unary && unary.work().effect() == Effect.READ;
-    if (parts.isLearner.getAsBoolean()
+    if (isLearner.getAsBoolean()
         && (needsLeader || !call.method().has(Handler.Trait.AT_LEARNERS))) {
       call.fail(Errors.NOT_BY_LEARNER);
     } else {

@@ -2,6 +2,7 @@ package io.quorate.server.watch;
 
 import io.quorate.kv.Changes;
 import io.quorate.kv.state.KvStore;
+import io.quorate.server.rpc.Errors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// new period, and the reader first finishes the last state of the previous one.
 public final class ChangeFeed {
   /// The reason for the [end][#end(String)] of a replica whose keyspace lives on at other members.
-  public static final String MOVED = "quorate: the keyspace has left this member; try again";
+  public static final String MOVED = Errors.MOVED;
 
   /// The time between two compactions.
   private static final class Period {

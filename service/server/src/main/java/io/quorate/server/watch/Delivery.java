@@ -1,8 +1,10 @@
 package io.quorate.server.watch;
 
+import io.quorate.server.rpc.ShortTask;
+
 /// Delivers changes to the watchers of a keyspace.
-public record Delivery(WatchDispatcher<?> dispatcher) implements Runnable {
-  /// Whether it takes less time than to hand it to another thread. To be asked just before it runs.
+public record Delivery(WatchDispatcher<?> dispatcher) implements ShortTask {
+  @Override
   public boolean isShort() {
     return dispatcher.isShort();
   }

@@ -11,6 +11,7 @@ import io.quorate.runtime.Outcome;
 import io.quorate.runtime.event.EventNames;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.LoneNode;
+import io.quorate.server.members.change.Membership;
 import io.quorate.transaction.NodeScheduler;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,7 +86,15 @@ class StoredAddressesTest {
     Membership.Rules rules =
         new Membership.Rules(true, 1, Duration.ofSeconds(1), Duration.ofSeconds(1));
     return new Membership(
-        state, group, List::of, rules, node, new NodeScheduler(node), () -> 1, EventNames.NONE);
+        state,
+        group,
+        List::of,
+        rules,
+        node,
+        new NodeScheduler(node),
+        () -> 1,
+        EventNames.NONE,
+        _ -> {});
   }
 
   private static void carryOut(Group<ClusterState, ClusterAnswer> group, MemberCommand command) {

@@ -20,7 +20,7 @@ class JsonEncoderTest {
           new PartsReply(sample, new JsonEncoder(), HeldView.NONE, new Account(1 << 20)).takeAll();
 
       assertThat(new String(text, StandardCharsets.UTF_8))
-          .isEqualTo(JsonGateway.print(sample.whole()));
+          .isEqualTo(JsonEncoder.print(sample.whole()));
     }
   }
 }

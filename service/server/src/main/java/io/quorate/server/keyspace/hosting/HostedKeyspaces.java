@@ -102,8 +102,6 @@ public final class HostedKeyspaces implements Keyspaces {
   /// When a release that had to wait is tried again, in the node's time.
   private long releaseRetryAt = Long.MAX_VALUE;
 
-  private final Readiness readiness;
-
   /// Hosts the default keyspace and the decision log.
   ///
   /// @param state the state of the group `cluster`
@@ -138,7 +136,6 @@ public final class HostedKeyspaces implements Keyspaces {
     this.decisions = node.host(DECISIONS_GROUP, defaults.founders(), new DecisionLogMachine());
     this.groups = groupsOf(hosted, _ -> true);
     this.groupsEverywhere = groups;
-    this.readiness = new Readiness(this, state, cluster, node::now);
   }
 
   @Override
@@ -253,13 +250,9 @@ public final class HostedKeyspaces implements Keyspaces {
     return all;
   }
 
-  public Readiness readiness() {
-    return readiness;
-  }
-
   /// Whether this server hosts what its cluster state places on it.
   @SuppressWarnings("ReferenceEquality") // the same instance until it changes
-  boolean followsCatalogue() {
+  public boolean followsCatalogue() {
     return state.catalogue() == seen;
   }
 
@@ -317,7 +310,8 @@ public final class HostedKeyspaces implements Keyspaces {
                     || state.placementSettings().draining().contains(member)
                     || !entry.isTenant())
             .findFirst()
-            .map(member -> "member remove --force " + Long.toHexString(member.value()))
+            .map(
+                member -> "member remove --force " + Member.nameOf(member.value(), state.members()))
             .orElse("keyspace update --force " + entry.name());
     return "%s; wait for their repair, or accept the loss of values with 'quorate %s'"
         .formatted(held.describe("keyspace " + entry.name(), this::nameOf), command);
@@ -454,7 +448,6 @@ public final class HostedKeyspaces implements Keyspaces {
     isRegistered = true;
     sessionIds.registered();
     state.onCatalogueChange(() -> scheduler.execute(this::reconcileAtOnce));
-    readiness.logChanges(scheduler);
   }
 
   private void reconcileAtOnce() {

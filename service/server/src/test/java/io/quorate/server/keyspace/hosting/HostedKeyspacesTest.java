@@ -27,6 +27,7 @@ import io.quorate.server.flags.AutoCompaction;
 import io.quorate.server.keyspace.KeyspaceMemory;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.LoneNode;
+import io.quorate.server.members.health.Readiness;
 import io.quorate.store.StoreOptions;
 import io.quorate.transaction.DecisionLogMachine;
 import io.quorate.transaction.NodeScheduler;
@@ -46,6 +47,7 @@ class HostedKeyspacesTest {
   private static final NodeId SELF = new NodeId(1);
 
   @TempDir private Path folder;
+  private Readiness readiness;
 
   @Test
   void a_failure_to_host_a_keyspace_repeats_on_the_next_attempt() {
@@ -84,13 +86,13 @@ class HostedKeyspacesTest {
               .encode());
       keyspaces.reconcile();
       assertThat(keyspaces.find("orders")).isPresent();
-      assertThat(keyspaces.readiness().missingVotes().orElse("")).doesNotContain("orders");
+      assertThat(readiness.missingVotes().orElse("")).doesNotContain("orders");
       assertThat(keyspaces.summary(Duration.ZERO).problems())
           .noneMatch(each -> each.group() == 1000);
 
       state.apply(2, new KeyspaceCommand.Settle(1000, moving.version(), 5).encode());
       keyspaces.reconcile();
-      assertThat(keyspaces.readiness().missingVotes().orElse("")).contains("orders");
+      assertThat(readiness.missingVotes().orElse("")).contains("orders");
     }
   }
 
@@ -226,7 +228,7 @@ class HostedKeyspacesTest {
       String missing;
       do {
         LockSupport.parkNanos(1_000_000);
-        missing = keyspaces.readiness().missingData().orElse("");
+        missing = readiness.missingData().orElse("");
       } while (missing.contains("(group "));
       assertThat(missing).contains("lack a replica (1)");
     }
@@ -238,15 +240,12 @@ class HostedKeyspacesTest {
     try (LiveNode node = LiveNode.found(LoneNode.settings(folder))) {
       ClusterState state = new ClusterState();
       HostedKeyspaces keyspaces = hostedBy(node, state);
-      assertThat(keyspaces.readiness().missingData())
-          .get()
-          .asString()
-          .contains("stop no other member");
+      assertThat(readiness.missingData()).get().asString().contains("stop no other member");
       Member self = Member.added(SELF.value(), List.of("http://a:1"), false);
       state.apply(1, new MemberCommand.FoundCluster(List.of(self)).encode());
       state.apply(2, new MemberCommand.Publish(self.id(), "a", List.of()).encode());
       node.start();
-      while (keyspaces.readiness().missingData().isPresent()) {
+      while (readiness.missingData().isPresent()) {
         Thread.sleep(1);
       }
       state.apply(
@@ -258,8 +257,7 @@ class HostedKeyspacesTest {
           .loop()
           .call(() -> {
             keyspaces.reconcile();
-            assertThat(keyspaces.readiness().missingVotes().or(keyspaces.readiness()::missingData))
-                .isEmpty();
+            assertThat(readiness.missingVotes().or(readiness::missingData)).isEmpty();
             return true;
           });
     }
@@ -313,19 +311,25 @@ class HostedKeyspacesTest {
     return keyspaces.leaseSupport().isGiven();
   }
 
-  private static HostedKeyspaces hostedBy(LiveNode node, ClusterState state) {
+  private HostedKeyspaces hostedBy(LiveNode node, ClusterState state) {
     return hostedBy(node, state, new NodeScheduler(node));
   }
 
-  private static HostedKeyspaces hostedBy(LiveNode node, ClusterState state, Scheduler scheduler) {
-    return new HostedKeyspaces(
-        node,
-        7,
-        state,
-        node.host(Keyspaces.CLUSTER_GROUP, state),
-        new KeyspaceEntry.Defaults(Configuration.of(List.of(SELF)), EngineName.RAFT, Quota.of(0)),
-        new KeyspaceMemory(new MemoryAccounts(MemoryTable.ofHeap(1L << 30)), StoreOptions.DEFAULT),
-        scheduler,
-        (_, reply) -> reply.accept(List.of()));
+  private HostedKeyspaces hostedBy(LiveNode node, ClusterState state, Scheduler scheduler) {
+    var cluster = node.host(Keyspaces.CLUSTER_GROUP, state);
+    var keyspaces =
+        new HostedKeyspaces(
+            node,
+            7,
+            state,
+            cluster,
+            new KeyspaceEntry.Defaults(
+                Configuration.of(List.of(SELF)), EngineName.RAFT, Quota.of(0)),
+            new KeyspaceMemory(
+                new MemoryAccounts(MemoryTable.ofHeap(1L << 30)), StoreOptions.DEFAULT),
+            scheduler,
+            (_, reply) -> reply.accept(List.of()));
+    readiness = new Readiness(keyspaces, state, cluster, node::now);
+    return keyspaces;
   }
 }

@@ -1,0 +1,139 @@
+package io.quorate.server.members.facts;
+
+import static io.quorate.server.members.facts.Finding.NO_GROUP;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.bytes.ControlCharacters;
+import io.quorate.net.tls.Tls;
+import io.quorate.protocol.Engine;
+import io.quorate.runtime.ReplicaStatus;
+import io.quorate.server.cluster.Quota;
+import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.hosting.HostedKeyspaces;
+import io.quorate.server.keyspace.space.KeyspaceSize;
+import io.quorate.server.keyspace.status.GroupHealth;
+import io.quorate.server.members.facts.Finding.Kind;
+import io.quorate.server.members.facts.MemberHealth.Condition;
+import io.quorate.store.FileHealth;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+
+/// Collects the [MemberHealth] of this server. Takes time in proportion to its replicas, and waits
+/// for none of them.
+public final class LocalHealth {
+  private final HostedKeyspaces keyspaces;
+  private final LongSupplier now;
+  private final Duration electionTimeout;
+  private final IntSupplier transactionsInDoubt;
+  private volatile Machine machine = Machine.NONE;
+
+  /// @param now the node's time
+  public LocalHealth(
+      HostedKeyspaces keyspaces,
+      LongSupplier now,
+      Duration electionTimeout,
+      IntSupplier transactionsInDoubt) {
+    this.keyspaces = keyspaces;
+    this.now = now;
+    this.electionTimeout = electionTimeout;
+    this.transactionsInDoubt = transactionsInDoubt;
+  }
+
+  public void watch(Machine own) {
+    machine = own;
+  }
+
+  /// @param awaitsRepairsFor see [MemberHealth]
+  public Bytes encode(Duration awaitsRepairsFor) {
+    List<GroupHealth> groups = keyspaces.groupHealth();
+    long time = now.getAsLong();
+    List<Condition> conditions = conditionsOfMember();
+    keyspaces.all().forEach(keyspace -> addConditions(keyspace, conditions));
+    return new MemberHealth(
+            groups.stream().map(group -> replica(group, time)).toList(),
+            conditions,
+            certificates(),
+            awaitsRepairsFor)
+        .encode();
+  }
+
+  private MemberHealth.Replica replica(GroupHealth group, long time) {
+    ReplicaStatus status = group.status();
+    Engine.Status engine = status.engine();
+    Duration behind = status.behind(time);
+    Optional<KeyspaceSize> size = group.keyspace().flatMap(keyspaces::find).map(Keyspace::size);
+    return new MemberHealth.Replica(
+        group.group(),
+        engine.epoch(),
+        engine.leader(),
+        engine.configurationIndex(),
+        engine.configuration(),
+        group.hasJoined(),
+        status.lagEntries(),
+        behind.compareTo(electionTimeout) > 0 ? behind : Duration.ZERO,
+        status.isMarginLost() ? status.broadcastTime() : Duration.ZERO,
+        status.divergence().map(seen -> List.copyOf(seen.nodes())).orElse(List.of()),
+        size.map(KeyspaceSize::bytesInUse).orElse(0L),
+        size.map(KeyspaceSize::quota).orElse(Quota.NONE));
+  }
+
+  private List<Condition> conditionsOfMember() {
+    List<Condition> conditions = new ArrayList<>();
+    machine
+        .shortages()
+        .forEach(text -> conditions.add(Condition.of(Kind.DISK_FULL, NO_GROUP, text)));
+    keyspaces
+        .memoryShortage()
+        .ifPresent(text -> conditions.add(Condition.of(Kind.MEMORY_FULL, NO_GROUP, text)));
+    if (machine.diskStalls()) {
+      conditions.add(
+          new Condition(
+              Kind.DISK_STALLED,
+              NO_GROUP,
+              "writes to the disk do not end",
+              "check the disk, or stop the member"));
+    }
+    int inDoubt = transactionsInDoubt.getAsInt();
+    if (inDoubt > 0) {
+      conditions.add(
+          new Condition(
+              Kind.IN_DOUBT,
+              NO_GROUP,
+              "transactions hold locks and wait for an operator: " + inDoubt,
+              "run 'quorate txn list', then 'quorate txn resolve'"));
+    }
+    return conditions;
+  }
+
+  private void addConditions(Keyspace keyspace, List<Condition> conditions) {
+    BiConsumer<Kind, Optional<String>> add =
+        (kind, found) ->
+            found.ifPresent(
+                text -> conditions.add(Condition.of(kind, keyspace.entry().group(), text)));
+    FileHealth files = keyspace.fileHealth();
+    add.accept(
+        files.lostKeys().isEmpty() ? Kind.DAMAGED : Kind.LOST_VALUES, keyspaces.damage(keyspace));
+    add.accept(Kind.HELD, keyspaces.heldCopy(keyspace));
+    add.accept(Kind.MEMORY_FULL, keyspace.size().memoryShortage());
+    add.accept(Kind.QUOTA_REACHED, keyspace.size().quotaShortage());
+  }
+
+  private List<MemberHealth.Certificate> certificates() {
+    List<MemberHealth.Certificate> all = new ArrayList<>();
+    for (Tls tls : machine.tls()) {
+      tls.neededCertificates()
+          .forEach((description, certificate) ->
+              all.add(
+                  new MemberHealth.Certificate(
+                      ControlCharacters.escape(description),
+                      certificate.getNotBefore().toInstant(),
+                      certificate.getNotAfter().toInstant())));
+    }
+    return all;
+  }
+}

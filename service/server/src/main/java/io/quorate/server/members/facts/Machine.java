@@ -1,0 +1,24 @@
+package io.quorate.server.members.facts;
+
+import io.quorate.net.tls.Tls;
+import java.util.List;
+
+/// The disk and the certificates of a server. Thread-safe.
+
+public interface Machine {
+  /// For a server without ports and files of its own.
+  Machine NONE = new Machine() {};
+
+  /// Why the disk refuses writes, each with a remedy.
+  default List<String> shortages() {
+    return List.of();
+  }
+
+  default boolean diskStalls() {
+    return false;
+  }
+
+  default List<Tls> tls() {
+    return List.of();
+  }
+}

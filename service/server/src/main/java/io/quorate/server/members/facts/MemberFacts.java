@@ -1,0 +1,99 @@
+package io.quorate.server.members.facts;
+
+import io.quorate.protocol.NodeId;
+import io.quorate.server.cluster.Member;
+import io.quorate.server.cluster.PlacementSettings;
+
+/// What an observer knows about a member. Every decision about members begins with these facts.
+///
+/// @param name the id in hexadecimal digits if it has none yet
+/// @param zone empty if it shares a zone with no other
+/// @param acceptsReplicas false if it has reported that it cannot take another replica
+/// @param health as it has reported it
+public record MemberFacts(
+    NodeId id,
+    String name,
+    String zone,
+    boolean isLearner,
+    boolean isDraining,
+    Contact contact,
+    boolean acceptsReplicas,
+    MemberHealth health) {
+  /// The best contact comes first. Only an observer that polls regularly can tell how long a
+  /// silence lasts.
+  public enum Contact {
+    ANSWERS,
+    /// It runs an earlier release, and has named only its keyspaces, their voters, and those that
+    /// it leads.
+    ANSWERS_BRIEFLY,
+    /// It has last run a release before 0.5, which answers no poll.
+    CANNOT_BE_ASKED,
+    /// It may just be slow. No move to it begins.
+    SILENT,
+    /// Moves to it are cancelled.
+    DOWN,
+    /// Its replicas are replaced.
+    LOST,
+    NEVER_STARTED
+  }
+
+  /// What the cluster state says about a member that has reported nothing.
+  public static MemberFacts of(Member member, PlacementSettings settings, Contact contact) {
+    NodeId id = new NodeId(member.id());
+    return new MemberFacts(
+        id,
+        member.hasStarted() ? member.name() : id.toString(),
+        settings.zoneOf(id),
+        member.learner(),
+        settings.draining().contains(id),
+        contact,
+        true,
+        MemberHealth.NONE);
+  }
+
+  public static MemberFacts removed(NodeId id) {
+    return new MemberFacts(
+        id, id.toString(), "", false, true, Contact.LOST, false, MemberHealth.NONE);
+  }
+
+  public MemberFacts withContact(Contact changed) {
+    return new MemberFacts(id, name, zone, isLearner, isDraining, changed, acceptsReplicas, health);
+  }
+
+  public MemberFacts refusingReplicas() {
+    return new MemberFacts(id, name, zone, isLearner, isDraining, contact, false, health);
+  }
+
+  public boolean answers() {
+    return contact == Contact.ANSWERS || contact == Contact.ANSWERS_BRIEFLY;
+  }
+
+  /// Whether it should have answered, and has not.
+  public boolean isMissing() {
+    return contact.compareTo(Contact.SILENT) >= 0;
+  }
+
+  public boolean isDown() {
+    return contact.compareTo(Contact.DOWN) >= 0;
+  }
+
+  public boolean needsReplacement() {
+    return isDraining || contact.compareTo(Contact.LOST) >= 0;
+  }
+
+  public boolean canWrite() {
+    return health.conditions().stream()
+        .noneMatch(each ->
+            each.kind() == Finding.Kind.DISK_FULL || each.kind() == Finding.Kind.DISK_STALLED);
+  }
+
+  /// Whether it should be given further leaderships.
+  public boolean canLead() {
+    return answers() && !isDraining && canWrite();
+  }
+
+  /// Whether it should be given further replicas.
+  public boolean canReceive() {
+    return canLead() && acceptsReplicas;
+  }
+}

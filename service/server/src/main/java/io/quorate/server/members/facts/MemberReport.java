@@ -1,0 +1,89 @@
+package io.quorate.server.members.facts;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.bytes.Decoder;
+import io.quorate.bytes.Encoder;
+import io.quorate.protocol.NodeId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A member's answer to a [MemberPoll]. Later releases may append fields.
+///
+/// @param acceptsReplicas whether the member has published its zone, and has room
+/// @param heldGroups those that the member leads, and whose move waits for the repair of a copy
+/// @param stamp changes with everything in the report but sizes and rates; [#NO_STAMP] up to
+///   release 0.5
+/// @param announcedChecksum identifies the list of leaders that the member knows; 0 without one
+/// @param health empty in a brief answer
+public record MemberReport(
+    boolean acceptsReplicas,
+    List<Replica> replicas,
+    List<Long> heldGroups,
+    long stamp,
+    int announcedChecksum,
+    Bytes health) {
+  static final long NO_STAMP = 0;
+
+  MemberReport(boolean acceptsReplicas, List<Replica> replicas) {
+    this(acceptsReplicas, replicas, List.of(), NO_STAMP, 0, Bytes.EMPTY);
+  }
+
+  /// @param voters empty if the replica has not joined its group yet
+  /// @param operationsPerSecond the average of some minutes
+  /// @param fetchedBytes of the snapshot that the replica is fetching
+  public record Replica(
+      long group,
+      long epoch,
+      boolean leads,
+      long configurationIndex,
+      List<NodeId> voters,
+      long bytes,
+      long operationsPerSecond,
+      long fetchedBytes) {}
+
+  Bytes encode() {
+    Encoder out = new Encoder().flag(acceptsReplicas).u32(replicas.size());
+    for (Replica replica : replicas) {
+      out.u64(replica.group).u64(replica.epoch).flag(replica.leads).u64(replica.configurationIndex);
+      out.u16(replica.voters.size());
+      replica.voters.forEach(voter -> out.u64(voter.value()));
+      out.u64(replica.bytes).u64(replica.operationsPerSecond).u64(replica.fetchedBytes);
+    }
+    heldGroups.forEach(out.u32(heldGroups.size())::u64);
+    return out.u64(stamp).u32(announcedChecksum).bytes(health).toBytes();
+  }
+
+  static MemberReport decode(Bytes bytes) throws IOException {
+    Decoder<IOException> in = Decoder.of(bytes, IOException::new);
+    boolean acceptsReplicas = in.flag();
+    List<Replica> replicas = new ArrayList<>();
+    for (int count = in.u32(); count > 0; count--) {
+      replicas.add(
+          new Replica(
+              in.u64(),
+              in.u64(),
+              in.flag(),
+              in.u64(),
+              readVoters(in),
+              in.u64(),
+              in.u64(),
+              in.u64()));
+    }
+    List<Long> heldGroups = new ArrayList<>();
+    for (int count = in.atEnd() ? 0 : in.u32(); count > 0; count--) { // absent up to release 0.5
+      heldGroups.add(in.u64());
+    }
+    return in.atEnd()
+        ? new MemberReport(acceptsReplicas, replicas, heldGroups, NO_STAMP, 0, Bytes.EMPTY)
+        : new MemberReport(acceptsReplicas, replicas, heldGroups, in.u64(), in.u32(), in.bytes());
+  }
+
+  private static List<NodeId> readVoters(Decoder<IOException> in) throws IOException {
+    List<NodeId> voters = new ArrayList<>();
+    for (int count = in.u16(); count > 0; count--) {
+      voters.add(new NodeId(in.u64()));
+    }
+    return voters;
+  }
+}

@@ -1,0 +1,64 @@
+package io.quorate.server.members.health;
+
+import io.quorate.bytes.ControlCharacters;
+import io.quorate.server.cluster.ArchiveList;
+import io.quorate.server.members.facts.ClusterView;
+import io.quorate.server.members.facts.Finding;
+import io.quorate.server.members.facts.Finding.Kind;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// The findings about archives. Pure.
+record ArchiveRules(ClusterView view) {
+  private static final String CHECK_ARCHIVER =
+      "check 'quorate archive run', or run 'quorate archive forget' if the archive is retired";
+  private static final String SEE_LOG = "see the log of 'quorate archive run'";
+
+  List<Finding> findings() {
+    return view.archives().entries().stream().flatMap(this::findings).toList();
+  }
+
+  private Stream<Finding> findings(ArchiveList.Entry archive) {
+    String subject = "the archive " + ControlCharacters.escape(archive.location());
+    Duration age = archive.ageAt(view.now());
+    String problem = ControlCharacters.escape(archive.decodedCoverage().getProblem());
+    if (age.compareTo(archive.ageMax()) > 0) {
+      return Stream.of(
+          ofCluster(
+              "%s has got no restore point for %s%s"
+                  .formatted(
+                      subject,
+                      text(age),
+                      problem.isEmpty() ? "" : "; the last failure: " + problem),
+              CHECK_ARCHIVER));
+    }
+    if (!problem.isEmpty()) {
+      return Stream.of(ofCluster(subject + " fails: " + problem, CHECK_ARCHIVER));
+    }
+    if (archive.behind().contains(ArchiveList.ALL_KEYSPACES)) {
+      return Stream.of(
+          ofCluster(subject + " has no recent point with all keyspaces and transactions", SEE_LOG));
+    }
+    Set<String> behind = new HashSet<>(archive.behind());
+    return view.groups().stream()
+        .filter(group -> group.keyspace().filter(behind::contains).isPresent())
+        .map(group ->
+            Finding.of(
+                Kind.ARCHIVE_BEHIND,
+                group,
+                "%s is missing in the recent restore points".formatted(group.name()),
+                "%s for %s".formatted(SEE_LOG, subject)));
+  }
+
+  private static Finding ofCluster(String sentence, String nextStep) {
+    return new Finding(
+        Kind.ARCHIVE_BEHIND, Finding.Subject.CLUSTER, "", Finding.NO_GROUP, sentence, nextStep);
+  }
+
+  private static String text(Duration age) {
+    return age.toHours() < 2 ? age.toMinutes() + " min" : age.toHours() + " h";
+  }
+}

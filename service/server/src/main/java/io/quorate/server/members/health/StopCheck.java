@@ -1,0 +1,67 @@
+package io.quorate.server.members.health;
+
+import io.quorate.protocol.NodeId;
+import io.quorate.server.members.facts.ClusterView;
+import io.quorate.server.members.facts.Finding;
+import io.quorate.server.members.facts.Finding.Kind;
+import io.quorate.server.members.facts.GroupView;
+import io.quorate.server.members.facts.MemberFacts;
+import io.quorate.server.members.facts.MemberHealth.Replica;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/// Finds the groups that would have no majority if a member stopped. Pure.
+///
+/// A voter counts only if it has caught up, since the group cannot commit until it has.
+public record StopCheck(ClusterView view, MemberFacts stopped) {
+
+  /// Whether the observer knows all members and keyspaces. Otherwise it cannot check anything.
+  public static boolean isPossible(ClusterView view) {
+    Replica own = view.clusterState().replicas().get(view.observer());
+    return own != null && own.isCurrent();
+  }
+
+  /// @param excluded keyspaces that may stop
+  public List<Finding> findings(Collection<String> excluded) {
+    List<Finding> findings = new ArrayList<>();
+    for (GroupView group : view.groups()) {
+      if (needsMember(group) && group.keyspace().filter(excluded::contains).isEmpty()) {
+        findings.add(loss(group));
+      }
+    }
+    new MemberRules(view)
+        .findings().stream()
+            .filter(finding -> finding.kind() == Kind.UNCHECKED)
+            .forEach(findings::add);
+    return Diagnosis.sorted(findings);
+  }
+
+  private boolean needsMember(GroupView group) {
+    return group.configuration().isVoter(stopped.id())
+        && !stopsNothingMore(group)
+        && !group.worksWithout(stopped.id());
+  }
+
+  /// A group that has stopped while the member is down cannot lose anything by that.
+  private boolean stopsNothingMore(GroupView group) {
+    return stopped.isMissing() && group.leader().isEmpty();
+  }
+
+  private Finding loss(GroupView group) {
+    List<NodeId> voters = group.configuration().allVoters();
+    List<NodeId> missing =
+        voters.stream()
+            .filter(voter -> !voter.equals(stopped.id()) && !group.isWorking(voter))
+            .toList();
+    return Finding.of(
+        Kind.NO_MAJORITY,
+        group,
+        "without %s, %s would have %d of %d voters"
+            .formatted(
+                stopped.name(), group.name(), voters.size() - missing.size() - 1, voters.size()),
+        missing.isEmpty()
+            ? "give it at least three replicas"
+            : "wait for %s to start and catch up".formatted(view.namesOf(missing.stream())));
+  }
+}

@@ -1,0 +1,279 @@
+package io.quorate.server.members.placement;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.bytes.Decoder;
+import io.quorate.protocol.Engine;
+import io.quorate.protocol.NodeId;
+import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.cluster.Member;
+import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.KeyspaceDuty;
+import io.quorate.server.members.facts.MemberFacts;
+import io.quorate.server.members.facts.PlacementReport;
+import io.quorate.server.peer.MemberCalls;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Evens out the numbers of keyspaces that the members lead. Once in an election timeout, a server
+/// transfers one leadership to a voter that leads at least two fewer, so transfers come to rest.
+///
+/// A server sees the leaders of the keyspaces that it hosts. [PlacementRounds] tells it the others.
+/// A leader that an operator has chosen stays, as do those of the cluster's own groups.
+///
+/// It looks at all keyspaces only in a round after a change. Used on the node's thread.
+public final class LeaderBalancer implements KeyspaceDuty {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderBalancer.class);
+  private static final String LEADERS_METHOD = "placement.leaders";
+  private static final String KEEP_METHOD = "placement.keep-leader";
+
+  /// A new leadership stays for so many rounds. By then the former leader has said whether an
+  /// operator has chosen it.
+  private static final int ROUNDS_LED_MIN = 3;
+
+  /// @param movableFrom the first round in which the leadership may be transferred
+  private record Leadership(long epoch, long movableFrom) {}
+
+  private final ClusterState state;
+  private final Supplier<List<Keyspace>> hosted;
+  private final LongSupplier layoutVersion;
+  private final MemberCalls calls;
+  private final Duration electionTimeout;
+  private final boolean countsDefault;
+  private final SortedMap<Long, Leadership> leaderships = new TreeMap<>();
+  private Map<Long, NodeId> announcedLeaders = Map.of();
+  private int announcedChecksum;
+  private long announcedInRound;
+  private long round;
+  private boolean canCallMembers;
+
+  // The last survey: what it has seen, the first round that needs another one, and its result.
+  private long surveyedVersion;
+  private long surveyExpiresIn;
+  private Map<NodeId, Integer> counts = Map.of();
+  private List<Keyspace> surplus = List.of();
+  private boolean hostsAllKeyspaces;
+
+  /// @param layoutVersion see [io.quorate.server.keyspace.KeyspaceVisits#layoutVersion]
+  /// @param countsDefault whether the leader of the default keyspace should lead one keyspace less
+  public LeaderBalancer(
+      ClusterState state,
+      Supplier<List<Keyspace>> hosted,
+      LongSupplier layoutVersion,
+      MemberCalls calls,
+      Duration electionTimeout,
+      boolean countsDefault) {
+    this.state = state;
+    this.hosted = hosted;
+    this.layoutVersion = layoutVersion;
+    this.calls = calls;
+    this.electionTimeout = electionTimeout;
+    this.countsDefault = countsDefault;
+    serve(
+        LEADERS_METHOD,
+        leaders -> {
+          announcedLeaders = leaders;
+          announcedChecksum = PlacementReport.encode(leaders).crc32c();
+          announcedInRound = round;
+          surveyExpiresIn = 0;
+        });
+    serve(KEEP_METHOD, chosen -> keep(chosen.keySet()));
+  }
+
+  /// To be called regularly.
+  ///
+  /// @param uptimeNanos the time of the node
+  /// @param canCallMembers whether the cluster version allows [MemberCalls]
+  public void reconcile(long uptimeNanos, boolean canCallMembers) {
+    this.canCallMembers = canCallMembers;
+    long dueRound = uptimeNanos / electionTimeout.toNanos();
+    if (dueRound == round) {
+      return;
+    }
+    round = dueRound;
+    if (!announcedLeaders.isEmpty() && round - announcedInRound > ROUNDS_LED_MIN) {
+      announcedLeaders = Map.of();
+      announcedChecksum = 0;
+      surveyExpiresIn = 0;
+    }
+    if (surveyedVersion != layoutVersion.getAsLong() || round >= surveyExpiresIn) {
+      survey();
+    }
+    if (!surplus.isEmpty() && (hostsAllKeyspaces || !announcedLeaders.isEmpty())) {
+      Map<NodeId, Integer> busy = countsOfCandidates();
+      for (Keyspace keyspace : surplus) {
+        if (keyspace.keys().group().transferToLessBusy(busy)) {
+          return;
+        }
+      }
+    }
+  }
+
+  /// A member that stops or has just died leads least, and its groups may not know why. A transfer
+  /// to it would block writes for an election timeout, so each member that [should not
+  /// lead][MemberFacts#canLead] counts as the busiest.
+  private Map<NodeId, Integer> countsOfCandidates() {
+    Map<NodeId, Integer> busy = new TreeMap<>(counts);
+    for (Member member : state.members()) {
+      NodeId id = new NodeId(member.id());
+      if (id.equals(calls.self())) {
+        continue;
+      }
+      boolean isSuspected = canCallMembers && calls.isSuspected(id);
+      if (isSuspected) {
+        calls.recheck(id);
+      }
+      MemberFacts.Contact contact =
+          isSuspected ? MemberFacts.Contact.SILENT : MemberFacts.Contact.ANSWERS;
+      if (!MemberFacts.of(member, state.placementSettings(), contact).canLead()) {
+        busy.put(id, Integer.MAX_VALUE);
+      }
+    }
+    return busy;
+  }
+
+  /// Finds the leaderships that this server should give away.
+  private void survey() {
+    surveyedVersion = layoutVersion.getAsLong();
+    surveyExpiresIn = Long.MAX_VALUE;
+    List<Keyspace> keyspaces = hosted.get();
+    List<Keyspace> balanced = keyspaces.stream().filter(LeaderBalancer::isBalanced).toList();
+    hostsAllKeyspaces = balanced.stream().allMatch(each -> each.entry().placement().isEverywhere());
+    counts = countLeaderships(keyspaces);
+    surplus = updateLeaderships(balanced).stream().filter(this::hasLessBusyVoter).toList();
+  }
+
+  private boolean hasLessBusyVoter(Keyspace keyspace) {
+    int most = counts.getOrDefault(calls.self(), 0) - 2;
+    return keyspace.status().engine().configuration().voters().stream()
+        .anyMatch(voter -> counts.getOrDefault(voter, 0) <= most);
+  }
+
+  /// Tells the leader that an operator has chosen it.
+  @Override
+  public void perform(Keyspace keyspace) {
+    if (isPending(keyspace)) {
+      keyspace
+          .requests()
+          .takeChosenLeader()
+          .filter(_ -> canCallMembers && isBalanced(keyspace))
+          .ifPresent(leader ->
+              send(
+                  leader,
+                  KEEP_METHOD,
+                  PlacementReport.encode(Map.of(keyspace.entry().group(), leader))));
+    }
+  }
+
+  @Override
+  public boolean isPending(Keyspace keyspace) {
+    return keyspace.requests().hasChosenLeader();
+  }
+
+  private static boolean isBalanced(Keyspace keyspace) {
+    return keyspace.entry().isTenant();
+  }
+
+  /// Returns the keyspaces whose leadership this server may give away.
+  private List<Keyspace> updateLeaderships(List<Keyspace> keyspaces) {
+    Map<Long, Leadership> earlier = new HashMap<>(leaderships);
+    leaderships.clear();
+    List<Keyspace> movable = new ArrayList<>();
+    for (Keyspace keyspace : keyspaces) {
+      Engine.Status status = keyspace.status().engine();
+      if (status.leads()) {
+        Leadership leadership = earlier.get(keyspace.entry().group());
+        if (leadership == null || leadership.epoch != status.epoch()) {
+          leadership = new Leadership(status.epoch(), round + ROUNDS_LED_MIN);
+        }
+        leaderships.put(keyspace.entry().group(), leadership);
+        if (round < leadership.movableFrom) {
+          surveyExpiresIn = Math.min(surveyExpiresIn, leadership.movableFrom);
+        } else if (keyspace.entry().placement().leaving().isEmpty()) {
+          movable.add(keyspace);
+        }
+      }
+    }
+    return movable;
+  }
+
+  private Map<NodeId, Integer> countLeaderships(List<Keyspace> keyspaces) {
+    Map<Long, NodeId> leaders = new HashMap<>(announcedLeaders);
+    for (Keyspace keyspace : keyspaces) {
+      long group = keyspace.entry().group();
+      if (isBalanced(keyspace) || (countsDefault && keyspace.entry().isDefault())) {
+        keyspace.status().engine().leader().ifPresent(leader -> leaders.put(group, leader));
+      } else {
+        leaders.remove(group);
+      }
+    }
+    Map<NodeId, Integer> led = new TreeMap<>();
+    leaders.values().forEach(leader -> led.merge(leader, 1, Integer::sum));
+    return led;
+  }
+
+  private void keep(Set<Long> groups) {
+    surveyExpiresIn = 0;
+    for (Keyspace keyspace : hosted.get()) {
+      if (groups.contains(keyspace.entry().group())) {
+        leaderships.put(
+            keyspace.entry().group(),
+            new Leadership(keyspace.status().engine().epoch(), Long.MAX_VALUE));
+      }
+    }
+  }
+
+  // ---- calls, whose requests are leaders by group
+
+  /// Identifies the announcement that this server has; 0 without one.
+  int announcedChecksum() {
+    return announcedChecksum;
+  }
+
+  /// The planner has polled this server. It replaces an announcement that is outdated, so the
+  /// present one stays valid.
+  void confirmAnnouncement() {
+    announcedInRound = round;
+  }
+
+  /// Tells the members who leads the keyspaces that they do not host, unless they know it.
+  void announce(PlacementReport report, List<NodeId> members) {
+    Bytes leaders = report.encodedLeaders();
+    members.stream()
+        .filter(member -> report.lacksAnnouncement(member, leaders.crc32c()))
+        .forEach(member -> send(member, LEADERS_METHOD, leaders));
+  }
+
+  private void send(NodeId member, String method, Bytes leaders) {
+    calls.call(member, method, leaders, electionTimeout.multipliedBy(ROUNDS_LED_MIN), _ -> {});
+  }
+
+  private void serve(String method, Consumer<Map<Long, NodeId>> receiver) {
+    calls.serve(
+        method,
+        (caller, request, respond) -> {
+          try {
+            Decoder<IOException> in = Decoder.of(request, IOException::new);
+            Map<Long, NodeId> leaders = new TreeMap<>();
+            for (int count = in.u32(); count > 0; count--) {
+              leaders.put(in.u64(), new NodeId(in.u64()));
+            }
+            receiver.accept(leaders);
+          } catch (IOException e) {
+            LOG.warn("cannot read the leaders from member {}: {}", caller, e.getMessage());
+          }
+          respond.accept(Bytes.EMPTY);
+        });
+  }
+}

@@ -1,0 +1,470 @@
+package io.quorate.server.members.placement;
+
+import io.quorate.protocol.NodeId;
+import io.quorate.server.cluster.Placement;
+import io.quorate.server.members.facts.ClusterView;
+import io.quorate.server.members.facts.GroupView;
+import io.quorate.server.members.facts.MemberFacts;
+import io.quorate.server.members.facts.Standing;
+import io.quorate.server.members.placement.NextStep.Move;
+import io.quorate.server.members.placement.NextStep.Reason;
+import io.quorate.server.members.placement.NextStep.Wait;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Maps the policy of a group, its configuration and the facts of the members to its [NextStep].
+/// Pure. The leader of the cluster state carries the steps out, and any member may compute them to
+/// say what a group waits for.
+///
+/// A move adds a replica on a running member, or exchanges one for it. Replicas become fewer only
+/// if the operator asks for fewer, or removes a member that no other can replace.
+///
+/// Moves come to rest, because each lowers one of these numbers and raises no earlier one: the
+/// replicas that are missing, surplus or to be replaced; the pairs of replicas that share a zone;
+/// the sum of the squares of the members' loads.
+public final class Planner {
+  /// A move for balance needs a difference of so many times the replica's weight. Any factor above
+  /// 1 improves the balance; the rest is a margin for weights that vary.
+  private static final double WEIGHTS_APART_MIN = 1.5;
+
+  /// Loads that differ by less than this part of the higher one count as equal.
+  private static final double LOAD_TOLERANCE = 0.1;
+
+  private record Swap(GroupView group, NodeId source, NodeId target) {
+    Move toMove(Reason reason) {
+      return new Move(group, with(without(group.members(), source), target), reason);
+    }
+  }
+
+  private final SortedMap<NodeId, MemberFacts> members = new TreeMap<>();
+  private final List<GroupView> groups;
+
+  /// Running moves count as finished, so that the next move does not correct the same imbalance.
+  private final Map<NodeId, Double> loads = new HashMap<>();
+
+  private final ClusterView view;
+
+  /// Why no further move may begin.
+  private final Optional<Obstacle> brake;
+
+  /// The rules that concern one group, the most urgent one first.
+  private final List<Function<GroupView, Optional<Move>>> rules =
+      List.of(this::replace, this::resize, this::separateZones);
+
+  public Planner(ClusterView view) {
+    this.view = view;
+    view.members().stream()
+        .filter(member -> !member.isLearner())
+        .forEach(member -> members.put(member.id(), member));
+    this.groups =
+        Stream.concat(
+                Stream.of(ownGroups(view)),
+                view.groups().stream().filter(group -> group.entry().isTenant()))
+            .toList();
+    boolean isBusy =
+        groups.stream().filter(this::makesProgress).count() >= view.settings().concurrentMoves();
+    this.brake =
+        view.settings().paused()
+            ? Optional.of(Obstacle.PAUSE)
+            : Optional.of(Obstacle.OTHER_MOVES).filter(_ -> isBusy);
+    for (GroupView group : groups) {
+      group.members().forEach(member -> loads.merge(member, group.weight(), Double::sum));
+    }
+  }
+
+  /// Plans for the case that the members that are missing now do not return.
+  public static Planner forecast(ClusterView view) {
+    return new Planner(
+        view.withFacts(
+            member -> member.isMissing() ? member.withContact(MemberFacts.Contact.LOST) : member));
+  }
+
+  /// The voters of the cluster's own groups are planned like the replicas of one keyspace, which
+  /// never moves for balance.
+  private static GroupView ownGroups(ClusterView view) {
+    SortedSet<NodeId> chosen = view.settings().voters();
+    boolean isMoving =
+        !chosen.isEmpty() && !chosen.equals(new TreeSet<>(view.clusterState().voters()));
+    return view.clusterState()
+        .planned(new Placement(view.ownVoters(), chosen, new TreeSet<>(), isMoving, 0, 0), 0);
+  }
+
+  /// The members for a new keyspace; fewer than `replicas` if the cluster has too few.
+  public SortedSet<NodeId> founders(int replicas) {
+    SortedSet<NodeId> chosen = new TreeSet<>();
+    for (int i = 0; i < Math.min(replicas, members.size()); i++) {
+      bestReceiver(chosen, chosen)
+          .or(() -> candidates(chosen).min(preferenceBeside(chosen)))
+          .ifPresent(founder -> chosen.add(founder));
+    }
+    return chosen;
+  }
+
+  /// The next step of one group of the view. Moves for balance are left to [#next].
+  public NextStep stepFor(GroupView given) {
+    if (!given.isLed()) {
+      return new Wait(given, given.hasMajority() ? Obstacle.NO_LEADER : Obstacle.NO_MAJORITY);
+    }
+    GroupView group = given.entry().isTenant() ? given : groups.getFirst();
+    Optional<Move> cancellation = cancel(group);
+    if (cancellation.isPresent()) {
+      return cancellation.get();
+    }
+    Optional<Move> move =
+        rules.stream()
+            .filter(_ -> isMovable(group))
+            .flatMap(rule -> rule.apply(group).stream())
+            .findFirst();
+    if (move.isPresent()) {
+      return brake.isPresent() ? new Wait(given, brake.get()) : move.get();
+    }
+    return obstacleWithoutMove(group)
+        .<NextStep>map(obstacle -> new Wait(given, obstacle))
+        .orElseGet(NextStep.Rest::new);
+  }
+
+  /// What a group waits for; empty if it rests.
+  public Optional<Obstacle> obstacleTo(GroupView group) {
+    return switch (stepFor(group)) {
+      case NextStep.Rest() -> Optional.empty();
+      case Move _ -> Optional.of(Obstacle.MOVE);
+      case Wait(_, var obstacle) -> Optional.of(obstacle);
+    };
+  }
+
+  /// The groups that still need a draining member, the one with the gravest obstacle first.
+  public List<Wait> obstaclesToRemovalOf(NodeId member) {
+    List<Wait> waits = new ArrayList<>();
+    for (GroupView group : view.groups()) {
+      boolean votes = group.configuration().isVoter(member);
+      if (!group.entry().chosenVoters(view.settings()).isEmpty()) {
+        if (votes || group.wantedVoters().contains(member)) {
+          waits.add(new Wait(group, obstacleTo(group).orElse(Obstacle.MOVE)));
+        }
+      } else if (votes && !group.canShrinkTo(without(Set.copyOf(group.voters()), member))) {
+        waits.add(new Wait(group, Obstacle.MAJORITY_AT_RISK));
+      }
+    }
+    waits.sort(Comparator.comparing(Wait::obstacle).reversed());
+    return waits;
+  }
+
+  /// The most urgent move of all groups. Stops at the first one, since thousands may be due.
+  Optional<Move> next() {
+    List<GroupView> led = groups.stream().filter(GroupView::isLed).toList();
+    Optional<Move> cancellation = first(led, this::cancel);
+    if (cancellation.isPresent() || brake.isPresent()) {
+      return cancellation;
+    }
+    List<GroupView> movable =
+        led.stream()
+            .filter(Planner::isMovable)
+            .collect(
+                Collectors.groupingBy(
+                    group -> group.spare(group.voters(), Standing.UNHEARD),
+                    TreeMap::new,
+                    Collectors.toList()))
+            .values()
+            .stream()
+            .flatMap(List::stream)
+            .toList();
+    return rules.stream()
+        .flatMap(rule -> first(movable, rule).stream())
+        .findFirst()
+        .or(() -> balance(movable));
+  }
+
+  /// Whether a step may become due although no member, leader or placement changes.
+  boolean awaitsReplicas() {
+    return groups.stream()
+        .flatMap(group -> obstacleWithoutMove(group).stream())
+        .anyMatch(obstacle ->
+            obstacle == Obstacle.MOVE
+                || obstacle == Obstacle.DAMAGE
+                || obstacle == Obstacle.MAJORITY_AT_RISK);
+  }
+
+  /// The steps of the cluster's own groups and of each tenant refer to these.
+  List<GroupView> groups() {
+    return groups;
+  }
+
+  private static boolean isMovable(GroupView group) {
+    return !group.placement().isMoving() || group.placement().isEverywhere();
+  }
+
+  /// Why no rule has a move for a group; empty if it needs none.
+  private Optional<Obstacle> obstacleWithoutMove(GroupView group) {
+    SortedSet<NodeId> present = group.members();
+    int wanted = group.placement().replicas();
+    if (group.placement().isMoving()) {
+      return Optional.of(group.isHeld() ? Obstacle.DAMAGE : Obstacle.MOVE);
+    } else if (present.size() == wanted
+        && present.stream().noneMatch(id -> member(id).needsReplacement())) {
+      return Optional.empty();
+    } else if (present.isEmpty() || present.size() > wanted) {
+      return Optional.of(Obstacle.MAJORITY_AT_RISK);
+    }
+    List<MemberFacts> others =
+        members.values().stream()
+            .filter(other -> !other.isDraining() && !present.contains(other.id()))
+            .toList();
+    if (others.isEmpty()) {
+      return Optional.of(
+          present.stream().anyMatch(id -> member(id).isDraining())
+              ? Obstacle.MAJORITY_AT_RISK
+              : Obstacle.NO_RECEIVER);
+    }
+    return Optional.of(
+        others.stream().allMatch(MemberFacts::answers) ? Obstacle.NO_ROOM : Obstacle.RECEIVER_DOWN);
+  }
+
+  private static Optional<Move> first(
+      List<GroupView> groups, Function<GroupView, Optional<Move>> rule) {
+    return groups.stream().map(rule).flatMap(Optional::stream).findFirst();
+  }
+
+  /// A move that waits for members that are down, or for a damaged copy, must not hold up repairs
+  /// meanwhile.
+  private boolean makesProgress(GroupView group) {
+    if (!group.placement().isMoving() || group.isHeld()) {
+      return false;
+    }
+    if (!group.isLed()) {
+      return members.values().stream()
+          .noneMatch(member -> member.isDown() && group.placement().isHeldBy(member.id()));
+    }
+    return !group.placement().isEverywhere()
+        || candidates(group.voters()).anyMatch(id -> member(id).canReceive());
+  }
+
+  // ---- rules
+
+  /// Returns to the present voters, from which the other rules begin again.
+  private Optional<Move> cancel(GroupView group) {
+    if (isMovable(group)) {
+      return Optional.empty();
+    }
+    boolean waitsInVain =
+        group.members().stream()
+            .filter(id -> !group.voters().contains(id))
+            .map(this::member)
+            .anyMatch(
+                joining -> joining.isDown() || joining.isDraining() || !joining.acceptsReplicas());
+    SortedSet<NodeId> voters = listed(group.voters());
+    return (waitsInVain || group.spare(group.members(), Standing.UNHEARD) < 0)
+            && !voters.isEmpty()
+            && !voters.equals(group.members())
+        ? Optional.of(new Move(group, voters, Reason.CANCEL))
+        : Optional.empty();
+  }
+
+  private Optional<Move> replace(GroupView group) {
+    if (group.members().size() > group.placement().replicas()) {
+      return Optional.empty();
+    }
+    return group.members().stream()
+        .filter(id -> member(id).needsReplacement())
+        .sorted(Comparator.comparing(id -> member(id).answers()))
+        .flatMap(source -> membersInPlaceOf(source, group).stream())
+        .findFirst()
+        .map(targets -> new Move(group, targets, Reason.REPLACE));
+  }
+
+  private Optional<SortedSet<NodeId>> membersInPlaceOf(NodeId source, GroupView group) {
+    SortedSet<NodeId> present = listed(group.members());
+    SortedSet<NodeId> staying = without(present, source);
+    Optional<NodeId> ideal = candidates(group.members()).min(preferenceBeside(staying));
+    if (ideal.isEmpty()) {
+      // A lost member may return. If the operator removes it as well, the wait ends.
+      boolean mayGetReplacement =
+          !member(source).isDown()
+              && members.values().stream()
+                  .anyMatch(other -> !other.isDraining() && !staying.contains(other.id()));
+      return member(source).isDraining() && !mayGetReplacement && group.canShrinkTo(staying)
+          ? Optional.of(staying)
+          : Optional.empty();
+    }
+    // A running source can wait for a member in the right zone.
+    long neighboursMax =
+        member(source).answers()
+            ? Math.max(zoneNeighbours(source, staying), zoneNeighbours(ideal.get(), staying))
+            : Long.MAX_VALUE;
+    // A group with too few members keeps a running source, so that it never depends on the new one.
+    boolean growsFirst = !member(source).isDown() && present.size() < group.placement().replicas();
+    return bestReceiver(group.members(), staying)
+        .filter(target -> zoneNeighbours(target, staying) <= neighboursMax)
+        .map(target -> with(growsFirst ? present : staying, target));
+  }
+
+  private Optional<Move> resize(GroupView group) {
+    int wanted = group.placement().replicas();
+    SortedSet<NodeId> present = group.members();
+    Optional<SortedSet<NodeId>> targets;
+    if (present.size() == wanted) {
+      targets = Optional.empty();
+    } else if (wanted == 0) {
+      targets = Optional.of(new TreeSet<>());
+    } else if (present.isEmpty() || present.size() > wanted) {
+      targets =
+          Optional.of(bestVoters(group, wanted))
+              .filter(group::canShrinkTo)
+              .map(kept -> filledUp(kept, wanted));
+    } else {
+      targets = bestReceiver(present, present).map(added -> with(present, added));
+    }
+    return targets.map(chosen -> new Move(group, chosen, Reason.RESIZE));
+  }
+
+  private Optional<Move> separateZones(GroupView group) {
+    if (group.members().stream().allMatch(id -> zoneNeighbours(id, group.members()) == 0)) {
+      return Optional.empty();
+    }
+    return swaps(group)
+        .filter(swap -> zoneGain(swap) > 0)
+        .max(Comparator.comparingLong(this::zoneGain).thenComparingDouble(this::loadDifference))
+        .map(swap -> swap.toMove(Reason.ZONES));
+  }
+
+  private Optional<Move> balance(List<GroupView> movable) {
+    double lowest =
+        members.values().stream()
+            .filter(MemberFacts::canReceive)
+            .mapToDouble(member -> load(member.id()))
+            .min()
+            .orElse(Double.MAX_VALUE);
+    Set<NodeId> overloaded =
+        loads.keySet().stream()
+            .filter(id -> load(id) - lowest >= LOAD_TOLERANCE * load(id))
+            .collect(Collectors.toSet());
+    return movable.stream()
+        .filter(group -> group.weight() > 0 && !Collections.disjoint(overloaded, group.members()))
+        .flatMap(this::swaps)
+        .filter(swap -> loadDifference(swap) >= WEIGHTS_APART_MIN * swap.group.weight())
+        .filter(swap -> loadDifference(swap) >= LOAD_TOLERANCE * load(swap.source))
+        .filter(swap -> zoneGain(swap) >= 0)
+        .max(Comparator.comparingDouble(this::balanceGain))
+        .map(swap -> swap.toMove(Reason.BALANCE));
+  }
+
+  // ---- choices
+
+  /// A group makes no optional move while one of its members does not answer.
+  private Stream<Swap> swaps(GroupView group) {
+    if (!group.members().stream().allMatch(id -> member(id).answers())) {
+      return Stream.empty();
+    }
+    return candidates(group.members())
+        .filter(target -> member(target).canReceive())
+        .flatMap(target -> group.members().stream().map(source -> new Swap(group, source, target)));
+  }
+
+  /// The members that could get a replica, now or later.
+  private Stream<NodeId> candidates(Collection<NodeId> holders) {
+    return members.keySet().stream()
+        .filter(id -> !holders.contains(id) && !member(id).needsReplacement());
+  }
+
+  private Optional<NodeId> bestReceiver(Set<NodeId> holders, Set<NodeId> staying) {
+    return candidates(holders).filter(id -> member(id).canReceive()).min(preferenceBeside(staying));
+  }
+
+  private SortedSet<NodeId> bestVoters(GroupView group, int count) {
+    SortedSet<NodeId> kept = listed(group.voters());
+    Comparator<NodeId> preference =
+        Comparator.comparing((NodeId id) ->
+                member(id).answers() ? MemberFacts.Contact.ANSWERS : member(id).contact())
+            .thenComparing(id -> member(id).isDraining())
+            .thenComparingLong(id -> zoneNeighbours(id, kept))
+            .thenComparing(group::standing)
+            .thenComparingDouble(this::load)
+            .thenComparing(Comparator.naturalOrder());
+    while (kept.size() > count) {
+      kept.remove(Collections.max(kept, preference));
+    }
+    return kept;
+  }
+
+  /// A group that is still growing to all members may have fewer voters than wanted. A move to
+  /// these alone would take the vote from one that it has got since the last report.
+  private SortedSet<NodeId> filledUp(SortedSet<NodeId> kept, int count) {
+    SortedSet<NodeId> chosen = new TreeSet<>(kept);
+    for (int missing = count - kept.size(); missing > 0; missing--) {
+      bestReceiver(chosen, chosen).ifPresent(added -> chosen.add(added));
+    }
+    return chosen;
+  }
+
+  private Comparator<NodeId> preferenceBeside(Set<NodeId> others) {
+    return Comparator.comparingLong((NodeId id) -> zoneNeighbours(id, others))
+        .thenComparingDouble(this::load);
+  }
+
+  // ---- measures
+
+  private long zoneNeighbours(NodeId id, Set<NodeId> others) {
+    String zone = member(id).zone();
+    return zone.isEmpty()
+        ? 0
+        : others.stream()
+            .filter(other -> !other.equals(id) && member(other).zone().equals(zone))
+            .count();
+  }
+
+  private long zoneGain(Swap swap) {
+    Set<NodeId> staying = without(swap.group.members(), swap.source);
+    return zoneNeighbours(swap.source, staying) - zoneNeighbours(swap.target, staying);
+  }
+
+  /// Half of the amount by which the sum of the squares of the loads falls.
+  private double balanceGain(Swap swap) {
+    return swap.group.weight() * (loadDifference(swap) - swap.group.weight());
+  }
+
+  private double loadDifference(Swap swap) {
+    return load(swap.source) - load(swap.target);
+  }
+
+  private double load(NodeId member) {
+    return loads.getOrDefault(member, 0.0);
+  }
+
+  private MemberFacts member(NodeId id) {
+    MemberFacts member = members.get(id);
+    return member == null ? MemberFacts.removed(id) : member;
+  }
+
+  /// Leaves out removed members. The catalogue refuses a move that names one, and the same move
+  /// would be the choice of every later round.
+  private SortedSet<NodeId> listed(Collection<NodeId> ids) {
+    SortedSet<NodeId> listed = new TreeSet<>(ids);
+    listed.retainAll(members.keySet());
+    return listed;
+  }
+
+  private static SortedSet<NodeId> with(Set<NodeId> members, NodeId added) {
+    SortedSet<NodeId> more = new TreeSet<>(members);
+    more.add(added);
+    return more;
+  }
+
+  private static SortedSet<NodeId> without(Set<NodeId> members, NodeId removed) {
+    SortedSet<NodeId> fewer = new TreeSet<>(members);
+    fewer.remove(removed);
+    return fewer;
+  }
+}

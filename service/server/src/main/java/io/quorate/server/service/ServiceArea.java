@@ -1,0 +1,316 @@
+package io.quorate.server.service;
+
+import io.quorate.kv.state.KvStore;
+import io.quorate.memory.Account;
+import io.quorate.runtime.Consistency;
+import io.quorate.runtime.Outcome;
+import io.quorate.runtime.event.NodeEvents;
+import io.quorate.server.ClientServices;
+import io.quorate.server.activity.ActivityService;
+import io.quorate.server.archive.ArchiveMetrics;
+import io.quorate.server.archive.ArchiveService;
+import io.quorate.server.archive.ReplicaReads;
+import io.quorate.server.auth.Identities;
+import io.quorate.server.auth.Logins;
+import io.quorate.server.backup.BackupService;
+import io.quorate.server.backup.CutParts;
+import io.quorate.server.backup.KeyspaceBackup;
+import io.quorate.server.backup.ZnodeRestoreService;
+import io.quorate.server.call.Api;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.cluster.ServerContext;
+import io.quorate.server.etcd.EtcdServices;
+import io.quorate.server.etcd.KeyspaceUrls;
+import io.quorate.server.flags.ServerOptions;
+import io.quorate.server.forward.ForwardedService;
+import io.quorate.server.forward.Forwarder;
+import io.quorate.server.forward.ForwardingParts;
+import io.quorate.server.forward.ReplicaHint;
+import io.quorate.server.guard.AccessGuard;
+import io.quorate.server.guard.Alarms;
+import io.quorate.server.guard.RemoteLeaseCheck;
+import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.keyspace.hosting.AddressedKeyspaces;
+import io.quorate.server.keyspace.hosting.HostedKeyspaces;
+import io.quorate.server.keyspace.request.SessionIds;
+import io.quorate.server.keyspace.status.GroupHealthSummary;
+import io.quorate.server.keyspace.status.GroupMetrics;
+import io.quorate.server.members.MemberArea;
+import io.quorate.server.metrics.MetricSource;
+import io.quorate.server.metrics.MetricsText;
+import io.quorate.server.metrics.MetricsText.Kind;
+import io.quorate.server.process.ServerLimits;
+import io.quorate.server.quorate.BindingService;
+import io.quorate.server.quorate.FindingService;
+import io.quorate.server.quorate.KeyspaceService;
+import io.quorate.server.quorate.NodeEventService;
+import io.quorate.server.quorate.PlacementService;
+import io.quorate.server.quorate.RemovalService;
+import io.quorate.server.quorate.ReplicaService;
+import io.quorate.server.quorate.ReplicaSettings;
+import io.quorate.server.quorate.RestoreService;
+import io.quorate.server.quorate.SessionService;
+import io.quorate.server.quorate.TransactionService;
+import io.quorate.server.rpc.RequestLimits;
+import io.quorate.server.rpc.WorkerThreads;
+import io.quorate.server.steps.CallArea;
+import io.quorate.server.steps.CallSteps;
+import io.quorate.server.tenant.KeyspaceProbe;
+import io.quorate.server.transaction.ClusterParticipants;
+import io.quorate.server.usage.UsageCall;
+import io.quorate.transaction.Coordinator;
+import io.quorate.transaction.Inspection;
+import io.quorate.transaction.TransactionOptions;
+import io.quorate.transaction.TransactionRecovery;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+/// Joins the services for clients, and the transactions and backups behind them.
+public final class ServiceArea implements MetricSource {
+  private final ServerContext server;
+  private final ServerOptions options;
+  private final HostedKeyspaces keyspaces;
+  private final MemberArea members;
+  private final CallArea calls;
+  private final ClusterParticipants participants;
+  private final Coordinator coordinator;
+  private final Inspection inspection;
+  private final TransactionRecovery recovery;
+  private final KeyspaceBackup backup;
+
+  public ServiceArea(
+      ServerContext server, HostedKeyspaces keyspaces, MemberArea members, CallArea calls) {
+    this.server = server;
+    this.options = server.options();
+    this.keyspaces = keyspaces;
+    this.members = members;
+    this.calls = calls;
+    TransactionOptions bounds =
+        TransactionOptions.DEFAULT.withSizes(
+            TransactionOptions.DEFAULT.participantsMax(),
+            options.limits().txnOperationsMax(),
+            options.limits().requestBytesMax());
+    this.participants =
+        new ClusterParticipants(server.state(), keyspaces, calls.routes(), server.calls(), bounds);
+    this.coordinator =
+        new Coordinator(
+            server.self(),
+            keyspaces.decisions(),
+            participants,
+            server.node().coordinatorLog(),
+            server.scheduler(),
+            bounds);
+    this.inspection = new Inspection(coordinator);
+    this.recovery = new TransactionRecovery(coordinator);
+    this.backup =
+        new KeyspaceBackup(
+            options.dataFolder(),
+            calls.users(),
+            server.state(),
+            new CutParts(keyspaces, calls.routes(), server.calls()));
+  }
+
+  /// Starts finishing transactions whose coordinator has failed.
+  public void start() {
+    recovery.start();
+  }
+
+  /// As [#open], for a server without ports, and so without their limits.
+  ///
+  /// @param readers executes reads that may take long
+  public ClientServices openWithoutPorts(Executor readers) {
+    return open(
+        Integer.MAX_VALUE,
+        new Account(Integer.MAX_VALUE),
+        ServerLimits.STALL_TIMEOUT,
+        new NodeEvents(InstantSource.system(), 1, 1),
+        calls.alarms(List::of),
+        () -> 0,
+        new Logins(options.logins().bcryptCost(), Logins.loadTokens(options.logins()), readers),
+        WorkerThreads.of(readers));
+  }
+
+  /// Creates the services, with the steps in front of them.
+  public ClientServices open(
+      long answerBytesMax,
+      Account commands,
+      Duration stallTimeout,
+      NodeEvents events,
+      Alarms alarms,
+      LongSupplier diskBytes,
+      Logins logins,
+      WorkerThreads workers) {
+    RequestLimits limits =
+        new RequestLimits(
+            options.limits().txnOperationsMax(),
+            options.limits().requestBytesMax(),
+            answerBytesMax);
+    Duration electionTimeout = options.timing().electionTimeout();
+    SessionIds sessionIds = keyspaces.sessionIds();
+    Keyspaces served = calls.routes().serving(new AddressedKeyspaces(keyspaces, options));
+    KeyspaceSelector selector = new KeyspaceSelector(served, sessionIds, keyspaces.header());
+    AccessGuard access = new AccessGuard(calls.users(), served, commands, workers.answers());
+    EtcdServices etcd =
+        EtcdServices.of(
+            keyspaces,
+            selector,
+            members.membership(),
+            new KeyspaceUrls(options.addresses(), server.calls(), server.node()::memberVersions),
+            limits,
+            electionTimeout,
+            alarms,
+            calls.users(),
+            logins,
+            workers);
+    List<ApiMethod<?, ?>> methods = new ArrayList<>(etcd.methods());
+    methods.addAll(ownMethods(selector, limits, access, stallTimeout, diskBytes, workers));
+    methods.add(
+        new ActivityService(
+                options.name(),
+                calls.activity(),
+                keyspaces::all,
+                etcd.watches(),
+                server.node(),
+                server.accounts(),
+                workers)
+            .method());
+    NodeEventService observations = new NodeEventService(events, workers.answers());
+    methods.add(observations.method());
+
+    Identities identities = new Identities(calls.users()::latest, logins);
+    ForwardingParts forwarding = calls.forwarding(served, identities, workers);
+    Forwarder forwarder = new Forwarder(forwarding);
+    CallSteps steps =
+        CallSteps.of(calls, forwarder, access, alarms, members.membership()::isLearner);
+    access.useForRemoteLeases(new RemoteLeaseCheck(steps.internal()));
+    KeyspaceProbe probe =
+        new KeyspaceProbe(KeyspaceProbe.method(selector, alarms), identities, steps.internal());
+    Api api = new Api(List.copyOf(methods), identities, steps.ofClient());
+    methods.addAll(List.of(probe.method(), RemoteLeaseCheck.METHOD)); // for members only
+    ReplicaHint hint = new ReplicaHint(calls.routes(), keyspaces.header().getClusterId());
+    return new ClientServices(
+        api,
+        hint,
+        probe,
+        forwarder,
+        new ForwardedService(forwarding, methods, steps.ofForwarded()),
+        calls.streams(),
+        observations,
+        etcd.watches(),
+        workers);
+  }
+
+  private List<ApiMethod<?, ?>> ownMethods(
+      KeyspaceSelector selector,
+      RequestLimits limits,
+      AccessGuard access,
+      Duration stallTimeout,
+      LongSupplier diskBytes,
+      WorkerThreads workers) {
+    ClusterState state = server.state();
+    ReplicaSettings settings =
+        new ReplicaSettings(
+            server.electionTimeout(),
+            options.timing().leaseDriftPercent().orElse(0),
+            options.leaderPriority(),
+            server.node()::now,
+            server.node()::clusterVersion,
+            server.node()::memberVersions,
+            state::timeline,
+            server.accounts());
+    List<ApiMethod<?, ?>> methods = new ArrayList<>();
+    methods.add(new BackupService(selector, backup, stallTimeout).method());
+    methods.add(
+        new ZnodeRestoreService(
+                server.node()::clusterVersion,
+                server.scheduler()::wallMillis,
+                limits.requestBytesMax())
+            .method(selector));
+    methods.add(UsageCall.method(selector, workers.longReads()));
+    methods.addAll(
+        SessionService.methods(selector, keyspaces.sessionIds(), access::numbers, limits, workers));
+    methods.addAll(new TransactionService(coordinator, inspection, workers.answers()).methods());
+    methods.addAll(new BindingService(keyspaces, state, calls.users()).methods());
+    methods.addAll(new RestoreService(keyspaces, participants, state).methods());
+    methods.addAll(
+        new KeyspaceService(keyspaces, participants, state, members.poll(), options.engine())
+            .methods());
+    methods.addAll(new PlacementService(keyspaces, state, members.health()).methods());
+    methods.addAll(new FindingService(members.health(), workers.monitoring()).methods());
+    methods.addAll(
+        new ArchiveService(
+                keyspaces.header().getClusterId(),
+                state,
+                server.cluster(),
+                server.wallClock(),
+                workers.monitoring())
+            .methods());
+    methods.addAll(
+        new ReplicaReads(selector, state, server.scheduler(), workers.longReads()).methods());
+    methods.addAll(new RemovalService(keyspaces, state, members.membership()).methods());
+    methods.addAll(
+        ReplicaService.methods(selector, settings, this::summary, diskBytes, workers.monitoring()));
+    return methods;
+  }
+
+  /// Writes a backup of a hosted keyspace to a file, with the state that this server alone has, for
+  /// a server without ports.
+  ///
+  /// @param done called on a background thread when the file is complete
+  public void saveOwnState(String name, Path file, Runnable done) {
+    Keyspace saved = keyspaces.find(name).orElseThrow();
+    saved
+        .keys()
+        .query(
+            Consistency.SERIALIZABLE,
+            KvStore::snapshot,
+            outcome -> {
+              if (outcome instanceof Outcome.Done(var keys, _)) {
+                server
+                    .scheduler()
+                    .runInBackground(() -> {
+                      try {
+                        backup.writeOwnState(saved, keys, file);
+                        done.run();
+                      } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                      }
+                    });
+              }
+            });
+  }
+
+  public ClusterParticipants participants() {
+    return participants;
+  }
+
+  public int transactionsInDoubt() {
+    return recovery.inDoubtCount();
+  }
+
+  private GroupHealthSummary summary() {
+    return keyspaces.summary(server.electionTimeout());
+  }
+
+  @Override
+  public void writeTo(MetricsText text) {
+    new GroupMetrics(this::summary).writeTo(text);
+    new ArchiveMetrics(server.state(), server.wallClock()).writeTo(text);
+    text.family("quorate_cluster_version", Kind.GAUGE, "The release whose formats the members use.")
+        .sample(1, "version", server.node().clusterVersion().toString());
+    text.gauge(
+        "quorate_transactions_in_doubt",
+        transactionsInDoubt(),
+        "Transactions whose outcome this member has lost, and that wait for an operator.");
+  }
+}
