@@ -61,8 +61,8 @@
     <module>testing/workloads</module>
     <module>testing/simulator</module>
     <module>testing/server-simulator</module>
-    <module>tools/console</module>
     <module>tools/cli</module>
+    <module>tools/console</module>
     <module>tools/migrate</module>
     <module>tools/check</module>
     <module>tools/simulate</module>

@@ -28,16 +28,9 @@
       <artifactId>quorate-archive</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- The console has pages for the same functions. -->
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-console</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <!-- Commands start servers of their own. -->
-    <dependency>
-      <groupId>io.quorate</groupId>
-      <artifactId>quorate-testkit</artifactId>
+      <artifactId>quorate-server</artifactId>
       <version>${project.version}</version>
     </dependency>
     <!-- The command line: options, help, suggestions. -->
@@ -61,6 +54,12 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

@@ -6,9 +6,11 @@ module io.quorate.app {
   requires io.quorate.archive;
   requires io.quorate.bench;
   requires io.quorate.check;
+  requires io.quorate.console;
   requires io.quorate.migrate;
   requires io.quorate.server;
   requires io.quorate.simulate;
+  requires io.quorate.testkit;
   requires io.quorate.verify;
   requires ch.qos.logback.classic;
   requires ch.qos.logback.core;

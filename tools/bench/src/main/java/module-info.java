@@ -3,6 +3,7 @@
 module io.quorate.bench {
   requires static transitive org.jspecify;
   requires transitive io.quorate.cli;
+  requires io.quorate.testkit;
   requires io.quorate.zookeeper;
 
   exports io.quorate.bench to

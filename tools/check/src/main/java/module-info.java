@@ -4,6 +4,7 @@ module io.quorate.check {
   requires static transitive org.jspecify;
   requires transitive io.quorate.checker;
   requires transitive io.quorate.cli;
+  requires io.quorate.console;
   requires io.quorate.histories;
 
   exports io.quorate.check to

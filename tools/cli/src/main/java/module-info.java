@@ -4,8 +4,6 @@ module io.quorate.cli {
   requires static transitive org.jspecify;
   requires transitive info.picocli;
   requires transitive io.quorate.client;
-  requires transitive io.quorate.console;
-  requires transitive io.quorate.testkit;
   requires io.quorate.archive;
   requires io.quorate.server;
   requires transitive tools.jackson.databind;
@@ -38,6 +36,9 @@ module io.quorate.cli {
       io.quorate.bench,
       io.quorate.simulate,
       io.quorate.verify;
+  exports io.quorate.cli.route to
+      io.quorate.app,
+      io.quorate.console;
   exports io.quorate.cli.status to
       io.quorate.app;
   exports io.quorate.cli.tenant to

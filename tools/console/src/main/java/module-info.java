@@ -3,6 +3,7 @@
 module io.quorate.console {
   requires static transitive org.jspecify;
   requires transitive io.quorate.bytes;
+  requires transitive io.quorate.cli;
   requires io.quorate.simulator;
   requires jdk.httpserver;
   requires org.slf4j;
@@ -10,6 +11,5 @@ module io.quorate.console {
   exports io.quorate.console to
       io.quorate.app,
       io.quorate.check,
-      io.quorate.cli,
       io.quorate.simulate;
 }

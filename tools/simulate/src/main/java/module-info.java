@@ -3,6 +3,7 @@
 module io.quorate.simulate {
   requires static transitive org.jspecify;
   requires transitive io.quorate.cli;
+  requires io.quorate.console;
   requires io.quorate.serversimulator;
   requires io.quorate.simulator;
 

@@ -4,6 +4,7 @@ module io.quorate.verify {
   requires static transitive org.jspecify;
   requires transitive io.quorate.cli;
   requires io.quorate.checker;
+  requires io.quorate.testkit;
   requires io.quorate.workloads;
   requires io.quorate.zookeeper;
   requires java.instrument;

@@ -3,6 +3,7 @@ package io.quorate.app;
 import io.quorate.bench.load.KubernetesLoad;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.system.Child;
+import io.quorate.cli.CommandFailedException;
 import io.quorate.cli.Subcommand;
 import io.quorate.client.Amount;
 import io.quorate.client.Endpoint;
@@ -17,7 +18,6 @@ import io.quorate.client.ReadLevel;
 import io.quorate.client.Watch;
 import io.quorate.server.EtcdServer;
 import io.quorate.server.flags.ServerOptions;
-import io.quorate.testkit.CheckFailedException;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
 import java.io.IOException;
@@ -106,7 +106,7 @@ final class AotCacheCommand extends Subcommand {
 
   private static String property(String name) {
     return Optional.ofNullable(System.getProperty("quorate.aot." + name))
-        .orElseThrow(() -> new CheckFailedException("only the launcher 'quorate' can run this"));
+        .orElseThrow(() -> new CommandFailedException("only the launcher 'quorate' can run this"));
   }
 
   private static Process recordCommands(Endpoint plain, Endpoint secure, Path tls)

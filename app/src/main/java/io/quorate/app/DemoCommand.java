@@ -61,7 +61,8 @@ final class DemoCommand extends Subcommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Path folder = Files.createTempDirectory("quorate-demo-");
-    LocalCluster cluster = Quorate.cluster(folder, 3, List.of("--log-format=console"));
+    LocalCluster cluster =
+        new LocalCluster(folder, 3, Quorate.server(), List.of("--log-format=console"));
     String connectString = zooKeeper ? serveZooKeeper(cluster) : "";
     Thread onInterrupt = Thread.ofPlatform().unstarted(cluster::close);
     Runtime.getRuntime().addShutdownHook(onInterrupt);

@@ -11,6 +11,7 @@ import io.quorate.app.console.ConsoleCommand;
 import io.quorate.bench.BenchCommand;
 import io.quorate.check.CheckCommand;
 import io.quorate.cli.Advice;
+import io.quorate.cli.CommandFailedException;
 import io.quorate.cli.LineWriter;
 import io.quorate.cli.OutputFailedException;
 import io.quorate.cli.Program;
@@ -347,7 +348,11 @@ final class QuorateCommand implements Runnable {
       failed.details().lines().forEach(err::println);
     }
     return switch (exception) {
-      case CheckFailedException _, EtcdException _, IOException _, UncheckedIOException _ ->
+      case CommandFailedException _,
+          CheckFailedException _,
+          EtcdException _,
+          IOException _,
+          UncheckedIOException _ ->
           command.getCommandSpec().exitCodeOnExecutionException();
       case DirectoryInUseException _, DamagedLogException _ -> FAILED;
       default -> {
@@ -359,6 +364,7 @@ final class QuorateCommand implements Runnable {
 
   private static String message(Exception exception) {
     return switch (exception) {
+      case CommandFailedException failed -> String.valueOf(failed.getMessage());
       case CheckFailedException failed -> failed.summary();
       case EtcdException failed -> Advice.addTo(String.valueOf(failed.getMessage()));
       case UncheckedIOException io -> Reason.of(io);

@@ -3,13 +3,13 @@ package io.quorate.app;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quorate.bytes.Bytes;
 import io.quorate.cli.BinaryText;
+import io.quorate.cli.CommandFailedException;
 import io.quorate.cli.Table;
 import io.quorate.server.QuorumRecovery;
 import io.quorate.server.QuorumRecovery.OtherMember;
 import io.quorate.server.SurvivorComparison;
 import io.quorate.server.SurvivorComparison.Survivor;
 import io.quorate.server.backup.KeyspaceUpload;
-import io.quorate.testkit.CheckFailedException;
 import io.quorate.transaction.InterruptedTransactions;
 import io.quorate.transaction.InterruptedTransactions.Interrupted;
 import java.io.IOException;
@@ -151,7 +151,7 @@ final class RecoverQuorumCommand extends OfflineCommand {
         show(true, transactions, (_, _) -> {});
       }
       if (!objections.isEmpty()) {
-        throw new CheckFailedException("refused: " + objections.getFirst());
+        throw new CommandFailedException("refused: " + objections.getFirst());
       }
       if (yes) {
         recovery.execute(folder(), "quorate recover-quorum", intention(report), addedRevisions);

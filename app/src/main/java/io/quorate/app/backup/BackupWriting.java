@@ -1,9 +1,9 @@
 package io.quorate.app.backup;
 
 import io.quorate.cli.ClusterCommand;
+import io.quorate.cli.CommandFailedException;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
-import io.quorate.testkit.CheckFailedException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -64,7 +64,7 @@ abstract class BackupWriting extends ClusterCommand {
       fetch(client, out);
     } catch (EtcdException e) {
       if (inTime.isDone()) {
-        throw new CheckFailedException("the backup did not finish within --command-timeout");
+        throw new CommandFailedException("the backup did not finish within --command-timeout");
       }
       throw e;
     } finally {

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Modules and packages are what the map says, and each says what it is.
 class ModulesTest {
@@ -46,6 +47,15 @@ class ModulesTest {
   void a_module_depends_on_no_folder_above_its_own(String module) {
     assertThat(required(module))
         .allSatisfy(other -> assertThat(level(other)).as(other).isLessThanOrEqualTo(level(module)));
+  }
+
+  /// The folders alone would allow it, because other tools run simulations and test clusters.
+  @ParameterizedTest
+  @ValueSource(strings = {"cli", "migrate"})
+  void the_commands_of_operators_depend_on_no_module_for_testing(String module) {
+    assertThat(map.reachable(module))
+        .isNotEmpty()
+        .noneMatch(other -> level(other) == FOLDERS.indexOf("testing"));
   }
 
   /// Modules at the top level are above all folders.

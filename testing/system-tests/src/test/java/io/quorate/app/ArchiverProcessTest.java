@@ -28,7 +28,7 @@ class ArchiverProcessTest {
 
   @Test
   void the_archive_outlives_its_store_its_archiver_and_a_member() throws Exception {
-    try (LocalCluster cluster = Quorate.cluster(folder, 3, List.of())) {
+    try (LocalCluster cluster = new LocalCluster(folder, 3, Quorate.server(), List.of())) {
       cluster.start();
       try (EtcdClient client =
               EtcdClient.of(cluster.nodes().getLast().endpoint(), Duration.ofSeconds(30));

@@ -44,7 +44,7 @@ class BackupUpgradeProcessTest {
   void its_copies_are_doubtful_and_an_upgraded_archiver_replaces_them() throws Exception {
     ReleaseBuild release = ReleaseBuild.of("0.6");
     List<String> old = List.of(release.launcher().toString());
-    try (LocalCluster cluster = Quorate.cluster(folder, 1, List.of())) {
+    try (LocalCluster cluster = new LocalCluster(folder, 1, Quorate.server(), List.of())) {
       ServerProcess server =
           cluster.withCommand(cluster.nodes().getFirst(), release.serverCommand());
       cluster.start();

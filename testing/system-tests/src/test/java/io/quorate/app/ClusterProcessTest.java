@@ -54,9 +54,10 @@ class ClusterProcessTest {
   @BeforeParameterizedClassInvocation
   static void start(EngineName engine) throws IOException {
     cluster =
-        Quorate.cluster(
+        new LocalCluster(
             Files.createDirectories(folder.resolve(engine.word())),
             3,
+            Quorate.server(),
             TIMING.flags("--engine=" + engine.word(), "--log-format=console"));
     cluster.start();
     writes = new AcknowledgedWrites(cluster);

@@ -98,7 +98,7 @@ class DisasterRecoveryProcessTest {
   void a_resumption_from_volume_snapshots_ends_the_sessions_of_zookeeper(String flag)
       throws Exception {
     Endpoint port = new Endpoint("127.0.0.1", FreePorts.find(1).getFirst());
-    try (LocalCluster cluster = Quorate.cluster(folder, 2, List.of(flag))) {
+    try (LocalCluster cluster = new LocalCluster(folder, 2, Quorate.server(), List.of(flag))) {
       ServerProcess newer =
           cluster.withFlags(
               cluster.nodes().getFirst(), "--zookeeper-listen=127.0.0.1:" + port.port());
@@ -325,7 +325,7 @@ class DisasterRecoveryProcessTest {
   }
 
   private LocalCluster start(int size) {
-    LocalCluster cluster = Quorate.cluster(folder, size, List.of());
+    LocalCluster cluster = new LocalCluster(folder, size, Quorate.server(), List.of());
     try {
       cluster.start();
       put(cluster.nodes().getFirst());

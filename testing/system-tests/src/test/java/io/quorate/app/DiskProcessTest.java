@@ -54,9 +54,10 @@ class DiskProcessTest {
   @BeforeParameterizedClassInvocation
   static void start(EngineName engine) throws IOException {
     cluster =
-        Quorate.cluster(
+        new LocalCluster(
             Files.createDirectories(folder.resolve(engine.word())),
             3,
+            Quorate.server(),
             ClusterTiming.ofThisMachine()
                 .flags(
                     "--engine=" + engine.word(), "--snapshot-count=100", "--log-format=console"));

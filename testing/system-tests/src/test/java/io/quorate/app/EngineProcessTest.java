@@ -28,7 +28,7 @@ class EngineProcessTest {
   @Test
   void a_joining_server_with_another_engine_exits_and_names_the_right_engine() throws Exception {
     Etcdctl.requireInstalled();
-    try (LocalCluster cluster = Quorate.cluster(folder, 1, flags("raft"))) {
+    try (LocalCluster cluster = new LocalCluster(folder, 1, Quorate.server(), flags("raft"))) {
       cluster.start();
       ServerProcess first = cluster.nodes().getFirst();
       ServerProcess joining = cluster.newMember("--engine=multi-paxos");
@@ -44,7 +44,8 @@ class EngineProcessTest {
 
   @Test
   void a_majority_rejects_a_founder_with_another_engine_and_starts_without_it() throws Exception {
-    try (LocalCluster cluster = Quorate.cluster(folder, 3, flags("multi-paxos"))) {
+    try (LocalCluster cluster =
+        new LocalCluster(folder, 3, Quorate.server(), flags("multi-paxos"))) {
       List<ServerProcess> others = cluster.nodes().subList(0, 2);
       ServerProcess wrong = cluster.withFlags(cluster.nodes().getLast(), "--engine=raft");
       wrong.start();

@@ -104,7 +104,11 @@ class FullDiskProcessTest {
     Path data = folder.resolve(engine.word());
     disk = Optional.of(SmallDisk.mount(data, 3 * DISK_MEGABYTES));
     LocalCluster cluster =
-        Quorate.cluster(data, 1, List.of("--engine=" + engine.word(), "--quorate-disarm-alarms"));
+        new LocalCluster(
+            data,
+            1,
+            Quorate.server(),
+            List.of("--engine=" + engine.word(), "--quorate-disarm-alarms"));
     started = Optional.of(cluster);
     cluster.start();
     try (EtcdClient client =
@@ -212,9 +216,10 @@ class FullDiskProcessTest {
 
   private LocalCluster clusterIn(Path data) {
     LocalCluster cluster =
-        Quorate.cluster(
+        new LocalCluster(
             data,
             3,
+            Quorate.server(),
             ClusterTiming.ofThisMachine()
                 .flags("--engine=" + engine.word(), "--log-format=console"));
     started = Optional.of(cluster);

@@ -56,7 +56,8 @@ class KafkaProcessTest {
     List<String> listen =
         List.of("--log-format=console", "--zookeeper-listen=127.0.0.1:" + ports.getFirst());
     try (LocalCluster cluster =
-        Quorate.cluster(Files.createDirectory(folder.resolve("cluster")), 1, listen)) {
+        new LocalCluster(
+            Files.createDirectory(folder.resolve("cluster")), 1, Quorate.server(), listen)) {
       createTopic("topic");
       send("topic", "before");
       String controller = controller();

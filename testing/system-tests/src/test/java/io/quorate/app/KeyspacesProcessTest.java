@@ -72,7 +72,7 @@ class KeyspacesProcessTest {
     DefaultEngines.Selection.assume(test, engine);
     List<String> flags = new ArrayList<>(FLAGS);
     flags.add("--engine=" + engine.word());
-    try (LocalCluster cluster = Quorate.cluster(folder, 3, flags)) {
+    try (LocalCluster cluster = new LocalCluster(folder, 3, Quorate.server(), flags)) {
       cluster.start();
       assertThat(keyspace(cluster, "create", "orders")).isZero();
       assertThat(keyspace(cluster, "create", "stock", "--json")).isZero();
@@ -121,7 +121,7 @@ class KeyspacesProcessTest {
   @Test
   @CampaignTest
   void keyspaces_with_both_engines_survive_a_restart_of_all_servers() throws Exception {
-    try (LocalCluster cluster = Quorate.cluster(folder, 3, FLAGS)) {
+    try (LocalCluster cluster = new LocalCluster(folder, 3, Quorate.server(), FLAGS)) {
       cluster.start();
       assertThat(keyspace(cluster, "create", "orders", "--engine", "multi-paxos")).isZero();
       assertThat(keyspace(cluster, "create", "stock")).isZero();
@@ -181,7 +181,7 @@ class KeyspacesProcessTest {
     Etcdctl.requireInstalled();
     List<String> flags = new ArrayList<>(FLAGS);
     flags.add("--quota-backend-bytes=10000");
-    try (LocalCluster cluster = Quorate.cluster(folder, 3, flags)) {
+    try (LocalCluster cluster = new LocalCluster(folder, 3, Quorate.server(), flags)) {
       cluster.start();
       assertThat(keyspace(cluster, "create", "orders", "--quota-bytes", "10000")).isZero();
       ServerProcess first = cluster.nodes().getFirst();
@@ -230,7 +230,7 @@ class KeyspacesProcessTest {
   @Test
   void a_joining_server_becomes_a_voter_in_all_keyspaces() throws Exception {
     Etcdctl.requireInstalled();
-    try (LocalCluster cluster = Quorate.cluster(folder, 1, FLAGS)) {
+    try (LocalCluster cluster = new LocalCluster(folder, 1, Quorate.server(), FLAGS)) {
       cluster.start();
       ServerProcess first = cluster.nodes().getFirst();
       assertThat(keyspace(cluster, "create", "orders")).isZero();
@@ -259,7 +259,7 @@ class KeyspacesProcessTest {
 
   @Test
   void errors_are_printed_in_one_line() {
-    try (LocalCluster cluster = Quorate.cluster(folder, 1, FLAGS)) {
+    try (LocalCluster cluster = new LocalCluster(folder, 1, Quorate.server(), FLAGS)) {
       cluster.start();
       assertThat(keyspace(cluster, "create", "orders")).isZero();
       assertThat(keyspace(cluster, "create", "orders")).isOne();

@@ -460,7 +460,8 @@ class KubernetesProcessTest {
   }
 
   private LocalCluster cluster(String name) throws IOException {
-    return Quorate.cluster(Files.createDirectories(folder.resolve(name)), 3, List.of());
+    return new LocalCluster(
+        Files.createDirectories(folder.resolve(name)), 3, Quorate.server(), List.of());
   }
 
   private LocalCluster etcd(String name) throws IOException {

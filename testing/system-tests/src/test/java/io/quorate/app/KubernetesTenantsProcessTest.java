@@ -73,7 +73,7 @@ class KubernetesTenantsProcessTest {
   void startCluster() throws Exception {
     authority = new CertificateAuthority(folder);
     KeyPairFiles identity = authority.issue("member");
-    cluster = closeLater(Quorate.cluster(folder, 3, List.of()));
+    cluster = closeLater(new LocalCluster(folder, 3, Quorate.server(), List.of()));
     for (ServerProcess node : cluster.nodes()) {
       String url = "https://127.0.0.1:" + LocalCluster.freePorts(1).getFirst();
       secureUrlsByMember.put(node.name(), url);

@@ -45,7 +45,7 @@ class LostQuorumProcessTest {
       EngineName engine, TestInfo test) throws Exception {
     DefaultEngines.Selection.assume(test, engine);
     List<String> flags = ClusterTiming.ofThisMachine().flags("--engine=" + engine.word());
-    try (LocalCluster cluster = Quorate.cluster(folder, 3, flags)) {
+    try (LocalCluster cluster = new LocalCluster(folder, 3, Quorate.server(), flags)) {
       cluster.start();
       AcknowledgedWrites writes = new AcknowledgedWrites(cluster);
       writes.during(() -> {});

@@ -51,7 +51,7 @@ class MembersProcessTest {
     flags.add("--engine=" + engine.word());
     flags.addAll(ClusterTiming.ofThisMachine().flags());
     flags.add("--log-format=console");
-    return Quorate.cluster(folder, size, flags);
+    return new LocalCluster(folder, size, Quorate.server(), flags);
   }
 
   private static void start(LocalCluster cluster) {

@@ -32,7 +32,7 @@ class PatroniProcessTest {
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
     ClusterTiming timing = ClusterTiming.ofThisMachine();
     Duration retryTimeout = timing.electionTimeout().multipliedBy(ELECTIONS);
-    try (LocalCluster cluster = Quorate.cluster(folder, 3, timing.flags());
+    try (LocalCluster cluster = new LocalCluster(folder, 3, Quorate.server(), timing.flags());
         PatroniCluster databases = new PatroniCluster(folder, cluster.endpoints())) {
       cluster.start();
       databases.start(retryTimeout);

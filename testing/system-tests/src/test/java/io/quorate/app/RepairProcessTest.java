@@ -42,7 +42,7 @@ class RepairProcessTest {
   @Test
   void a_diverged_server_stops_is_reported_and_can_be_repaired() throws Exception {
     List<String> flags = ClusterTiming.ofThisMachine().flags("--snapshot-count=100");
-    try (LocalCluster cluster = Quorate.cluster(folder, 3, flags)) {
+    try (LocalCluster cluster = new LocalCluster(folder, 3, Quorate.server(), flags)) {
       cluster.start();
       AcknowledgedWrites writes = new AcknowledgedWrites(cluster);
       writes.during(() -> {});

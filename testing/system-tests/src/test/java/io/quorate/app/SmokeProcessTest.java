@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SmokeProcessTest {
   @Test
   void a_write_survives_a_kill(@TempDir Path folder) throws Exception {
-    try (LocalCluster cluster = Quorate.cluster(folder, 1, List.of())) {
+    try (LocalCluster cluster = new LocalCluster(folder, 1, Quorate.server(), List.of())) {
       cluster.start();
       run("put", "tea", "green", "--endpoints", cluster.endpoints());
       cluster.leader().kill();

@@ -200,7 +200,7 @@ class TransactionCrashProcessTest {
     DefaultEngines.Selection.assume(test, engine);
     List<String> flags =
         ClusterTiming.ofThisMachine().flags("--engine=" + engine.word(), "--log-format=console");
-    try (LocalCluster cluster = Quorate.cluster(folder, 3, flags)) {
+    try (LocalCluster cluster = new LocalCluster(folder, 3, Quorate.server(), flags)) {
       cluster.start();
       open(cluster);
       for (int i = 0; i < TELLERS; i++) {

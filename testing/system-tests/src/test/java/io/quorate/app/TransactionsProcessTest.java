@@ -59,7 +59,7 @@ class TransactionsProcessTest {
 
   @BeforeAll
   static void start() {
-    cluster = Quorate.cluster(folder, 3, FLAGS);
+    cluster = new LocalCluster(folder, 3, Quorate.server(), FLAGS);
     cluster.start();
     try (EtcdClient client = client(cluster.nodes().getFirst())) {
       client.createKeyspace("north");

@@ -15,7 +15,8 @@ final class ZooKeeperCluster {
   /// Starts a server for each port.
   static LocalCluster start(Path folder, List<Integer> ports) throws IOException {
     Path data = Files.createDirectory(folder.resolve("cluster"));
-    LocalCluster cluster = Quorate.cluster(data, ports.size(), List.of("--log-format=console"));
+    LocalCluster cluster =
+        new LocalCluster(data, ports.size(), Quorate.server(), List.of("--log-format=console"));
     for (int i = 0; i < ports.size(); i++) {
       var _ =
           cluster.withFlags(cluster.nodes().get(i), "--zookeeper-listen=127.0.0.1:" + ports.get(i));

@@ -50,7 +50,8 @@ class ZooKeeperMoveProcessTest {
       throws Exception {
     try (ZooKeeperEnsemble ensemble = new ZooKeeperEnsemble(folder, ports);
         LocalCluster cluster =
-            Quorate.cluster(Files.createDirectory(folder.resolve("cluster")), 3, List.of())) {
+            new LocalCluster(
+                Files.createDirectory(folder.resolve("cluster")), 3, Quorate.server(), List.of())) {
       ensemble.start();
       ZooKeeper program = connect(ports);
       create(program, "/app", CreateMode.PERSISTENT);

@@ -1,10 +1,10 @@
 package io.quorate.cli;
 
+import io.quorate.cli.route.Answer;
+import io.quorate.cli.route.RefusedException;
+import io.quorate.cli.route.Request;
+import io.quorate.cli.route.Route;
 import io.quorate.client.EtcdException;
-import io.quorate.console.Answer;
-import io.quorate.console.RefusedException;
-import io.quorate.console.Request;
-import io.quorate.console.Route;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import tools.jackson.core.JacksonException;

@@ -3,8 +3,8 @@ package io.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
-import io.quorate.console.Request;
-import io.quorate.console.Route;
+import io.quorate.cli.route.Request;
+import io.quorate.cli.route.Route;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

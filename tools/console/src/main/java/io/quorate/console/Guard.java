@@ -1,6 +1,7 @@
 package io.quorate.console;
 
 import com.sun.net.httpserver.Headers;
+import io.quorate.cli.route.Route;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.SecureRandom;

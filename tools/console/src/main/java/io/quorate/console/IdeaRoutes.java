@@ -1,5 +1,8 @@
 package io.quorate.console;
 
+import io.quorate.cli.route.Answer;
+import io.quorate.cli.route.Request;
+import io.quorate.cli.route.Route;
 import io.quorate.simulator.playground.Playgrounds;
 import io.quorate.simulator.recording.Library;
 import java.util.List;

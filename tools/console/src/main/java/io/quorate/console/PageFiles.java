@@ -1,6 +1,7 @@
 package io.quorate.console;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.cli.route.Answer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

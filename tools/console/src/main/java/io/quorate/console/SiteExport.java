@@ -2,6 +2,9 @@ package io.quorate.console;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.JsonText;
+import io.quorate.cli.route.Answer;
+import io.quorate.cli.route.Request;
+import io.quorate.cli.route.Route;
 import io.quorate.simulator.playground.Playgrounds;
 import io.quorate.simulator.recording.Library;
 import io.quorate.simulator.recording.LibraryRequests;

@@ -1,5 +1,8 @@
 package io.quorate.console;
 
+import io.quorate.cli.route.Answer;
+import io.quorate.cli.route.RefusedException;
+import io.quorate.cli.route.Route;
 import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;

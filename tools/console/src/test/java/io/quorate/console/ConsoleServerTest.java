@@ -2,6 +2,9 @@ package io.quorate.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.route.Answer;
+import io.quorate.cli.route.RefusedException;
+import io.quorate.cli.route.Route;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;

@@ -179,7 +179,7 @@ record TestedSystem(
   FaultTarget cluster(Path folder, long seed) {
     List<String> all = new ArrayList<>(flags);
     if (kind == Kind.ZOOKEEPER) {
-      all.addAll(ZooKeeperMain.flags(NODES));
+      all.addAll(ZooKeeperMain.flags(LocalCluster.freePorts(NODES)));
     } else {
       all.addAll(ClusterTiming.ofThisMachine().flags());
     }

@@ -54,9 +54,10 @@ class TroubleshootingProcessTest {
   @BeforeAll
   static void start(@TempDir Path folder) {
     cluster =
-        Quorate.cluster(
+        new LocalCluster(
             folder,
             3,
+            Quorate.server(),
             List.of(
                 "--quota-backend-bytes=12000000",
                 "--warning-unary-request-duration=2ms",

@@ -29,7 +29,7 @@ class BenchProcessTest {
 
   @Test
   void bench_put_measures_a_real_node() throws Exception {
-    try (LocalCluster cluster = Quorate.cluster(folder, 1, List.of())) {
+    try (LocalCluster cluster = new LocalCluster(folder, 1, Quorate.server(), List.of())) {
       cluster.start();
 
       LoadReport report =

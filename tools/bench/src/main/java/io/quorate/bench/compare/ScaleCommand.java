@@ -117,7 +117,7 @@ public final class ScaleCommand extends Subcommand {
     for (int size : sizes) {
       err().println("measuring " + size + " servers");
       Path data = Files.createDirectory(folder.resolve("cluster"));
-      try (LocalCluster cluster = Quorate.cluster(data, size, List.of())) {
+      try (LocalCluster cluster = new LocalCluster(data, size, Quorate.server(), List.of())) {
         cluster.start();
         clusters.add(measure(cluster));
       }

@@ -44,7 +44,8 @@ record ZooKeeperServers(ComparedServer side, List<ServerProcess> nodes, List<End
   }
 
   static ZooKeeperServers ofQuorate(Path folder) throws IOException {
-    LocalCluster cluster = Quorate.cluster(Files.createDirectories(folder), SIZE, TIMEOUTS);
+    LocalCluster cluster =
+        new LocalCluster(Files.createDirectories(folder), SIZE, Quorate.server(), TIMEOUTS);
     List<Endpoint> endpoints =
         LocalCluster.freePorts(SIZE).stream().map(port -> new Endpoint("127.0.0.1", port)).toList();
     for (int i = 0; i < SIZE; i++) {
@@ -62,7 +63,7 @@ record ZooKeeperServers(ComparedServer side, List<ServerProcess> nodes, List<End
                 Files.createDirectories(folder),
                 SIZE,
                 ZooKeeperMain.command(installation),
-                ZooKeeperMain.flags(SIZE))
+                ZooKeeperMain.flags(LocalCluster.freePorts(SIZE)))
             .nodes();
     return new ZooKeeperServers(
             new ComparedServer("ZooKeeper", version(installation).orElse("")),

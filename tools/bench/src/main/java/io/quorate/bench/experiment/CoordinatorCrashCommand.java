@@ -70,7 +70,7 @@ public final class CoordinatorCrashCommand extends Subcommand {
     requireAtLeast(1, "--clients", clients);
     List<Report> reports = new ArrayList<>();
     Path folder = Files.createTempDirectory("quorate-locks");
-    try (LocalCluster cluster = Quorate.cluster(folder, NODES, List.of())) {
+    try (LocalCluster cluster = new LocalCluster(folder, NODES, Quorate.server(), List.of())) {
       cluster.start();
       TransferCommand.createKeyspaces(cluster.nodes().getFirst().endpoint());
       for (int victim = 0; reports.size() < kills; victim++) {

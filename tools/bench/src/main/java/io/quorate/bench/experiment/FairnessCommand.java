@@ -85,7 +85,7 @@ public final class FairnessCommand extends Subcommand {
     requireAtLeast(0, "--warm-up", warmUp);
     Path folder = Files.createTempDirectory("quorate-fairness");
     try (LocalCluster cluster =
-        Quorate.cluster(folder, NODES, List.of("--quota-backend-bytes=-1"))) {
+        new LocalCluster(folder, NODES, Quorate.server(), List.of("--quota-backend-bytes=-1"))) {
       cluster.start();
       List<Round> results = measure(cluster, folder);
       show(json, results, FairnessCommand::print);

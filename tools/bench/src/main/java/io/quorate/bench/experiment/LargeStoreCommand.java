@@ -78,7 +78,7 @@ abstract sealed class LargeStoreCommand<R> extends Subcommand
     List<String> flags = new ArrayList<>(flags());
     flags.add("--quota-backend-bytes=-1");
     R result;
-    try (LocalCluster cluster = Quorate.cluster(folder, NODES, flags)) {
+    try (LocalCluster cluster = new LocalCluster(folder, NODES, Quorate.server(), flags)) {
       cluster.start();
       ProgressDisplay progress = new ProgressDisplay(progress());
       fill(cluster, progress);

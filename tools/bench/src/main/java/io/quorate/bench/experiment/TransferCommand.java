@@ -113,7 +113,7 @@ public final class TransferCommand extends Subcommand {
     requireAtLeast(1, "--rounds", rounds);
     List<Report> reports = new ArrayList<>();
     Path folder = Files.createTempDirectory("quorate-transfer");
-    try (LocalCluster cluster = Quorate.cluster(folder, NODES, List.of())) {
+    try (LocalCluster cluster = new LocalCluster(folder, NODES, Quorate.server(), List.of())) {
       cluster.start();
       createKeyspaces(cluster.nodes().getFirst().endpoint());
       for (Kind kind : Kind.values()) {

@@ -1,8 +1,8 @@
 package io.quorate.cli.activity;
 
 import io.quorate.cli.JsonRoutes;
-import io.quorate.console.Request;
-import io.quorate.console.Route;
+import io.quorate.cli.route.Request;
+import io.quorate.cli.route.Route;
 import java.time.Duration;
 
 /// The report of `quorate top`, for the web console.

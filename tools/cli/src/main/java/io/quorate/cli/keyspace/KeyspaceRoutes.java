@@ -1,8 +1,8 @@
 package io.quorate.cli.keyspace;
 
 import io.quorate.cli.JsonRoutes;
+import io.quorate.cli.route.Route;
 import io.quorate.client.EtcdClient;
-import io.quorate.console.Route;
 
 /// The keyspaces of a cluster, for the web console.
 public final class KeyspaceRoutes {

@@ -6,6 +6,7 @@ import io.quorate.archive.store.Cipher;
 import io.quorate.archive.store.Locations;
 import io.quorate.archive.store.ObjectStore;
 import io.quorate.cli.ClusterCommand;
+import io.quorate.cli.CommandFailedException;
 import io.quorate.cli.archive.ArchiveFlags;
 import io.quorate.cli.archive.ByteProgress;
 import io.quorate.cli.archive.ChosenPoint;
@@ -14,7 +15,6 @@ import io.quorate.cli.archive.TimelineFlag;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.server.backup.KeyspaceUpload;
-import io.quorate.testkit.CheckFailedException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -195,7 +195,7 @@ final class RestoreCommand extends ClusterCommand {
   /// A warning would come too late for the data that `--replace` deletes.
   private void warnOfDoubt(String doubt) {
     if (replaces && !allowsDoubtful) {
-      throw new CheckFailedException(
+      throw new CommandFailedException(
           doubt
               + ". Nothing was changed: look at it under another name with --from, or add --allow-doubtful");
     }

@@ -5,6 +5,7 @@ import io.quorate.api.etcd.MemberPromoteRequest;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.ReadmitRequest;
 import io.quorate.cli.ClusterCommand;
+import io.quorate.cli.CommandFailedException;
 import io.quorate.cli.DurationText;
 import io.quorate.cli.Waiting;
 import io.quorate.client.ClusterMember;
@@ -12,7 +13,6 @@ import io.quorate.client.ClusterPlacement;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.client.UnknownOutcomeException;
-import io.quorate.testkit.CheckFailedException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -95,7 +95,7 @@ final class MemberApplyCommand extends ClusterCommand {
                 member.name().isEmpty() ? missing.isEmpty() : !names.contains(member.name()))
             .toList();
     if (!missing.isEmpty() && !others.isEmpty()) {
-      throw new CheckFailedException(
+      throw new CommandFailedException(
           "refused to remove %s while no member is called %s: correct the names, or let those servers join first"
               .formatted(RejoinCommand.shown(others), String.join(", ", missing)));
     }

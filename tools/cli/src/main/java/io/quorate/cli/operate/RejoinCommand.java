@@ -7,6 +7,7 @@ import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.ListRejoinsRequest;
 import io.quorate.cli.Access;
 import io.quorate.cli.ClusterCommand;
+import io.quorate.cli.CommandFailedException;
 import io.quorate.cli.Concurrently;
 import io.quorate.cli.DurationText;
 import io.quorate.cli.Waiting;
@@ -16,7 +17,6 @@ import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.client.Failure;
 import io.quorate.client.ReadLevel;
-import io.quorate.testkit.CheckFailedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -234,7 +234,7 @@ public final class RejoinCommand extends ClusterCommand {
     Waiting waiting = new Waiting(patience, err());
     while (!tryRemoval(client, lost)) {
       if (!waiting.pause("waiting until all keyspaces have given up " + shown(lost))) {
-        throw new CheckFailedException(
+        throw new CommandFailedException(
             "keyspaces still have %s, and its removal goes on ('quorate status' shows what they wait for); run this command again"
                 .formatted(shown(lost)));
       }
@@ -265,7 +265,7 @@ public final class RejoinCommand extends ClusterCommand {
             "the cluster cannot remove %s, and nothing was changed (%s); a majority of the other members must be healthy"
                 .formatted(shown(lost), e.failure()));
       }
-      throw new CheckFailedException(
+      throw new CommandFailedException(
           "it is unknown whether %s was removed (%s); run this command again"
               .formatted(shown(lost), e.failure()));
     }
@@ -286,11 +286,11 @@ public final class RejoinCommand extends ClusterCommand {
     } catch (EtcdException e) {
       List<ClusterMember> unstarted = which(others, member -> member.clientUrls().isEmpty());
       if (isRefusal(e.failure()) && !unstarted.isEmpty()) {
-        throw new CheckFailedException(
+        throw new CommandFailedException(
             "%s (%s) was removed, but the cluster adds no member before %s has started; start it, and run this command again"
                 .formatted(lost.name(), id(lost), shown(unstarted)));
       }
-      throw new CheckFailedException(
+      throw new CommandFailedException(
           "%s (%s) was removed, but adding the new member failed (%s); run this command again or, before cluster version 0.6, 'etcdctl --endpoints=%s member add %s%s --peer-urls=%s', then start it with an empty data directory"
               .formatted(
                   lost.name(),
@@ -320,7 +320,7 @@ public final class RejoinCommand extends ClusterCommand {
     return Long.toHexString(member.id());
   }
 
-  private static CheckFailedException refused(String why) {
-    return new CheckFailedException("refused: " + why);
+  private static CommandFailedException refused(String why) {
+    return new CommandFailedException("refused: " + why);
   }
 }

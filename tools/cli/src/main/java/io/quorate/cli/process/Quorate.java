@@ -1,7 +1,6 @@
 package io.quorate.cli.process;
 
 import io.quorate.bytes.system.Child;
-import io.quorate.testkit.LocalCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -56,12 +55,9 @@ public final class Quorate {
     return Child.of(command).variable("QUORATE_BUILD", "no");
   }
 
-  /// A cluster of servers of this program, which are not started yet.
-  ///
-  /// @param folder the directory for data and logs
-  /// @param flags further flags of all nodes
-  public static LocalCluster cluster(Path folder, int size, List<String> flags) {
-    return new LocalCluster(folder, size, command(List.of("server")), flags);
+  /// The command that starts a server, without flags.
+  public static List<String> server() {
+    return command(List.of("server"));
   }
 
   /// The processor time of all threads of this process.

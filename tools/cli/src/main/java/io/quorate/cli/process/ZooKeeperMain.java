@@ -1,7 +1,6 @@
 package io.quorate.cli.process;
 
 import ch.qos.logback.classic.Level;
-import io.quorate.testkit.LocalCluster;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -45,13 +44,13 @@ public final class ZooKeeperMain {
         ZooKeeperMain.class.getName());
   }
 
-  /// What all servers of a cluster need besides the flags of [LocalCluster].
-  public static List<String> flags(int size) {
+  /// What all servers of a cluster need besides etcd's flags.
+  ///
+  /// @param electionPorts a free port for each server
+  public static List<String> flags(List<Integer> electionPorts) {
     return List.of(
         ELECTION_PORTS,
-        LocalCluster.freePorts(size).stream()
-            .map(String::valueOf)
-            .collect(Collectors.joining(",")));
+        electionPorts.stream().map(String::valueOf).collect(Collectors.joining(",")));
   }
 
   /// @param arguments flags, each followed by its value

@@ -1,12 +1,12 @@
 package io.quorate.cli.txn;
 
 import io.quorate.cli.JsonRoutes;
+import io.quorate.cli.route.Route;
 import io.quorate.client.ClusterMember;
 import io.quorate.client.DatabaseTransaction;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.TransactionName;
 import io.quorate.client.Transactions;
-import io.quorate.console.Route;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

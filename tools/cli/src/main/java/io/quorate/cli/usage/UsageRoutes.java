@@ -3,9 +3,9 @@ package io.quorate.cli.usage;
 import com.google.protobuf.ByteString;
 import io.quorate.api.usage.UsageRequest;
 import io.quorate.cli.JsonRoutes;
+import io.quorate.cli.route.Request;
+import io.quorate.cli.route.Route;
 import io.quorate.client.EtcdClient;
-import io.quorate.console.Request;
-import io.quorate.console.Route;
 import java.util.Base64;
 
 /// The report of `quorate du`, for the treemap of the web console.

@@ -3,10 +3,10 @@ package io.quorate.cli.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.cli.route.Request;
+import io.quorate.cli.route.Route;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
-import io.quorate.console.Request;
-import io.quorate.console.Route;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.QuorateServer;
 import java.io.IOException;

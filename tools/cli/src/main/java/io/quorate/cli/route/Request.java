@@ -1,4 +1,4 @@
-package io.quorate.console;
+package io.quorate.cli.route;
 
 import io.quorate.bytes.Bytes;
 import java.net.URLDecoder;
@@ -19,7 +19,7 @@ public record Request(Map<String, String> parameters, Bytes body) {
 
   /// @param query as it stands in the address; null if there is none
   /// @throws IllegalArgumentException if an escape sequence is incomplete
-  static Request of(@Nullable String query, Bytes body) {
+  public static Request of(@Nullable String query, Bytes body) {
     Map<String, String> parameters = new HashMap<>();
     if (query != null && !query.isEmpty()) {
       for (String parameter : query.split("&", -1)) {

@@ -1,4 +1,4 @@
-package io.quorate.console;
+package io.quorate.cli.route;
 
 /// A valid request cannot be carried out. The page shows the message.
 public final class RefusedException extends RuntimeException {
@@ -12,7 +12,7 @@ public final class RefusedException extends RuntimeException {
     this.status = status;
   }
 
-  int status() {
+  public int status() {
     return status;
   }
 }

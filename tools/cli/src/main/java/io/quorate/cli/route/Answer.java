@@ -1,4 +1,4 @@
-package io.quorate.console;
+package io.quorate.cli.route;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.JsonText;
@@ -19,12 +19,12 @@ public record Answer(int status, String contentType, Bytes body) {
   }
 
   /// A file to be saved.
-  static Answer html(String text) {
+  public static Answer html(String text) {
     return of(OK, "text/html", text);
   }
 
   /// @param reason a sentence that the page can show
-  static Answer error(int status, String reason) {
+  public static Answer error(int status, String reason) {
     return of(status, "application/json", JsonText.object().with("error", reason).toString());
   }
 

@@ -1,4 +1,4 @@
-package io.quorate.console;
+package io.quorate.cli.route;
 
 import java.io.IOException;
 import java.util.Collection;
@@ -47,7 +47,7 @@ public record Route(
     return routes.stream().collect(Collectors.toMap(Route::path, Function.identity()));
   }
 
-  String method() {
+  public String method() {
     return bodyType.isEmpty() ? "GET" : "POST";
   }
 }
