@@ -41,6 +41,12 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <fileSet>
+      <directory>${maven.multiModuleProjectDirectory}/app/src/main/jvm</directory>
+      <outputDirectory>lib/jvm</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
     <!-- The AOT cache contains the sizes and times of the jars, so they must stay as they are. -->
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/app/target/lib</directory>

@@ -36,7 +36,8 @@ import picocli.CommandLine.Command;
 ///
 /// A JVM loads all classes of its cache when it starts. So each cache is recorded by a process that
 /// does nothing else: one member of a cluster under load, and one that runs the usual commands. The
-/// other members and the clients run here. The launcher names the JVM options and the files.
+/// other members and the clients run here. The launcher names the JVM options, the files and the
+/// server's class path.
 @Command(
     name = "aot-cache",
     header = "Prepares fast starts with the installed JDK.",
@@ -62,8 +63,9 @@ final class AotCacheCommand extends Subcommand {
   public Integer call() throws IOException, InterruptedException {
     Path folder = Files.createTempDirectory("quorate-training-");
     List<EtcdServer> others = new ArrayList<>();
-    try (LocalCluster cluster =
-        new LocalCluster(folder, NODES, recording("server", ServerCommand.NAME), FLAGS)) {
+    List<String> command =
+        recording("server", "-cp", property("server.classPath"), ServerMain.class.getName());
+    try (LocalCluster cluster = new LocalCluster(folder, NODES, command, FLAGS)) {
       List<Endpoint> secure = KubernetesLoad.secure(cluster, folder.resolve("tls"));
       ServerProcess recorded = cluster.nodes().getFirst();
 
@@ -97,9 +99,8 @@ final class AotCacheCommand extends Subcommand {
   private static List<String> recording(String cache, String... arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of(property(cache + ".options").split(" +", -1)));
+    command.addAll(List.of(property(cache + ".options").strip().split("\\s+", -1)));
     command.add("-XX:AOTCacheOutput=" + property(cache + ".file"));
-    command.add(cache.equals("server") ? Main.class.getName() : CommandTraining.class.getName());
     command.addAll(List.of(arguments));
     return command;
   }
@@ -111,7 +112,13 @@ final class AotCacheCommand extends Subcommand {
 
   private static Process recordCommands(Endpoint plain, Endpoint secure, Path tls)
       throws IOException {
-    return Child.of(recording("commands", plain.toString(), secure.toString(), tls.toString()))
+    return Child.of(
+            recording(
+                "commands",
+                CommandTraining.class.getName(),
+                plain.toString(),
+                secure.toString(),
+                tls.toString()))
         .outputTo(Redirect.DISCARD)
         .start();
   }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,9 @@ import java.util.stream.Stream;
 /// @param flags as the server has read them
 record LocalServer(Path process, List<String> java, ServerFlags flags) {
   private static final Path PROCESSES = Path.of("/proc");
+
+  /// How a server is started without the launcher, and by the launchers up to release 0.6.
+  private static final List<String> AS_COMMAND = List.of(Main.class.getName(), ServerCommand.NAME);
 
   LocalServer {
     java = List.copyOf(java);
@@ -45,8 +49,13 @@ record LocalServer(Path process, List<String> java, ServerFlags flags) {
   static Optional<LocalServer> of(Path process) {
     try {
       List<String> words = words(process.resolve("cmdline"));
-      int main = words.indexOf(Main.class.getName());
-      if (main < 0 || main + 1 >= words.size() || !words.get(main + 1).equals(ServerCommand.NAME)) {
+      List<String> entry =
+          words.contains(ServerMain.class.getName())
+              ? List.of(ServerMain.class.getName())
+              : AS_COMMAND;
+      int main = Collections.indexOfSubList(words, entry);
+      // Programs such as jcmd and pgrep name the class, too.
+      if (main < 1 || !words.getFirst().endsWith("java")) {
         return Optional.empty();
       }
       Map<String, String> environment = new HashMap<>();
@@ -56,7 +65,7 @@ record LocalServer(Path process, List<String> java, ServerFlags flags) {
           environment.put(variable.substring(0, equals), variable.substring(equals + 1));
         }
       }
-      return FlagParser.parse(words.subList(main + 2, words.size()), environment)
+      return FlagParser.parse(words.subList(main + entry.size(), words.size()), environment)
               instanceof Invocation.Serve serve
           ? Optional.of(new LocalServer(process, words.subList(1, main), serve.flags()))
           : Optional.empty();

@@ -14,8 +14,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/// The entry point. It starts a server directly and all other commands by [QuorateCommand], because
-/// the annotations of all commands would double the start time of a server.
+/// The entry point of all commands, which needs all jars. It starts a server by [ServerMain] and
+/// the other commands by [QuorateCommand], because the annotations of all commands would double the
+/// start time of a server.
 public final class Main {
   /// The commands that need more than one thread for their connections.
   private static final List<String> MANY_CONNECTIONS =
@@ -29,7 +30,7 @@ public final class Main {
     LogbackProvider.install();
     int exitCode =
         isCommand(ServerCommand.NAME, arguments)
-            ? ServerCommand.run(Arrays.asList(arguments).subList(1, arguments.length))
+            ? ServerMain.run(Arrays.asList(arguments).subList(1, arguments.length))
             : runTool(arguments);
     CommandThread.end();
     System.exit(exitCode);
@@ -66,7 +67,7 @@ public final class Main {
         : List.of(new LogOutput.StandardError());
   }
 
-  static PrintWriter standardError() {
+  private static PrintWriter standardError() {
     return new PrintWriter(System.err, true, System.err.charset());
   }
 }

@@ -144,7 +144,6 @@ final class QuorateCommand implements Runnable {
   private static final int FAILED = 1;
   private static final int USAGE = 64;
   private static final int INTERNAL_ERROR = 70;
-  private static final int ABANDONED = 141;
 
   /// Some messages of the parser begin with it.
   private static final String PREFIX = "Error: ";
@@ -266,17 +265,8 @@ final class QuorateCommand implements Runnable {
     try {
       return new CommandLine.RunLast().execute(parsed);
     } catch (OutputFailedException e) { // while it printed a help text
-      return failed("quorate", e, err);
+      return e.report("quorate", err);
     }
-  }
-
-  /// Prints the reason why there is no output, unless nobody wants it.
-  static int failed(String command, OutputFailedException e, PrintWriter err) {
-    if (e.isAbandoned()) {
-      return ABANDONED;
-    }
-    new LineWriter(err).println(command + ": " + e.getMessage());
-    return FAILED;
   }
 
   private static String text(ParameterException mistake) {
@@ -337,7 +327,7 @@ final class QuorateCommand implements Runnable {
 
   private static int failed(Exception exception, CommandLine command, ParseResult parsed) {
     if (exception instanceof OutputFailedException e) {
-      return failed(command.getCommandSpec().qualifiedName(), e, command.getErr());
+      return e.report(command.getCommandSpec().qualifiedName(), command.getErr());
     }
     PrintWriter err = new LineWriter(command.getErr());
     err.println(

@@ -18,6 +18,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SupportCommandTest {
   private static final String SECRET = "hunter2";
@@ -103,16 +105,16 @@ class SupportCommandTest {
   }
 
   /// The folder looks like that of a process in `/proc`.
-  @Test
-  void settings_and_logs_of_a_server_are_found() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"io.quorate.app.ServerMain", "io.quorate.app.Main server"})
+  void settings_and_logs_of_a_server_are_found(String main) throws IOException {
     Path process = Files.createDirectories(folder.resolve("17/fd")).getParent();
     List<String> command =
         List.of(
             "/jdk/bin/java",
             "-Xmx2g",
             "-Dx=" + SECRET,
-            "io.quorate.app.Main",
-            "server",
+            main.replace(' ', '\0'),
             "--name=a",
             "--discovery-password",
             SECRET,
@@ -135,6 +137,9 @@ class SupportCommandTest {
             "--log-outputs=stderr,n1.log");
     assertThat(server.logs()).containsExactly(named.toRealPath(), redirected.toRealPath());
     assertThat(LocalServer.of(folder)).isEmpty();
+
+    Files.writeString(process.resolve("cmdline"), ("pgrep -f " + main + " ").replace(' ', '\0'));
+    assertThat(LocalServer.of(process)).isEmpty();
   }
 
   private int run(String... arguments) {

@@ -87,6 +87,9 @@ class ArchiveProcessTest {
             .as("memory of the server")
             .content()
             .contains("/lib/server.aot");
+        assertThat(Path.of("/proc/" + server.pid() + "/cmdline"))
+            .content()
+            .contains("io.quorate.app.ServerMain");
 
         assertThat(output(asServiceUser("put", "--endpoints", client, "tea", "green")))
             .isEqualTo("OK\n");
@@ -101,6 +104,16 @@ class ArchiveProcessTest {
       }
     }
     assertThat(files()).isEqualTo(installed);
+  }
+
+  /// In this mode the JVM ends if it refuses its cache, as it does for another class path.
+  @ParameterizedTest
+  @CsvSource({"server, --version, server.aot", "put, --help, commands.aot"})
+  void the_jvm_accepts_the_aot_caches(String command, String flag, String cache) throws Exception {
+    Child strict =
+        launcher(command, flag)
+            .variable("QUORATE_JAVA_OPTS", "-XX:AOTMode=on -XX:+PrintFlagsFinal");
+    assertThat(output(strict)).contains("/lib/" + cache);
   }
 
   @Test

@@ -68,7 +68,7 @@ class ClassRulesTest {
             .toList();
     assertThat(rule.violations(commands))
         .isNotEmpty()
-        .allMatch(offence -> offence.matches(".*/(Main|ServerCommand)\\.class .*"));
+        .allMatch(offence -> offence.matches(".*/(Main|ServerMain)\\.class .*"));
   }
 
   // ---- the rules find what they look for

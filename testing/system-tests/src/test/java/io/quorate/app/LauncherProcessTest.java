@@ -6,6 +6,7 @@ import io.quorate.bytes.system.Child;
 import io.quorate.testsupport.Checkout;
 import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -182,6 +184,28 @@ class LauncherProcessTest {
     assertThat(result.output())
         .hasLineCount(1)
         .contains("QUORATE_MEMORY=" + memory + " is invalid", "256Mi", "2Gi", "bytes");
+  }
+
+  @Test
+  void only_commands_have_simulators_and_benchmarks_on_their_class_path() throws IOException {
+    String[] tools = {
+      "/quorate-simulator-", "/quorate-server-simulator-", "/quorate-testkit-", "/quorate-bench-"
+    };
+    assertThat(server(LAPTOP).runChecked()).contains("/quorate-zookeeper-").doesNotContain(tools);
+    assertThat(launcher("put", LAPTOP).runChecked()).contains(tools);
+  }
+
+  @Test
+  void a_copy_of_the_launcher_alone_names_the_file_that_it_lacks(@TempDir Path folder)
+      throws IOException {
+    Path copy = Files.createDirectory(folder.resolve("bin")).resolve("quorate");
+    Files.copy(Checkout.ROOT.resolve("quorate"), copy);
+    Child.Result result =
+        Child.of("sh", copy.toString(), "version")
+            .variable("JAVA_HOME", System.getProperty("java.home"))
+            .run();
+    assertThat(result.exitCode()).isEqualTo(69);
+    assertThat(result.output()).hasLineCount(1).contains("lib/jvm/common.args", "whole archive");
   }
 
   private static Child with(String variable, String options) {

@@ -1,5 +1,6 @@
 package io.quorate.architecture.surface;
 
+import io.quorate.cli.OutputFailedException;
 import io.quorate.cli.Unstable;
 import io.quorate.server.ServerCommandLine;
 import io.quorate.server.flags.EtcdFlag;
@@ -31,6 +32,7 @@ final class CommandSurface {
     Class<?> root = Classes.named("io.quorate.app.QuorateCommand").orElseThrow();
     surface.add("quorate", (CommandLine) Classes.call(root, "commandLine"));
     surface.addExitCodes("quorate", root);
+    surface.addExitCodes("quorate", OutputFailedException.class);
     surface.addExitCodes("quorate server", ServerCommandLine.class);
     for (EtcdFlag flag : EtcdFlag.values()) {
       surface.listing.add(
