@@ -31,53 +31,54 @@ module io.quorate.server {
       io.quorate.app,
       io.quorate.serversimulator,
       io.quorate.testkit;
-  exports io.quorate.server.activity to
+  exports io.quorate.server.base.metrics to
       io.quorate.zookeeper;
-  exports io.quorate.server.admission to
-      io.quorate.zookeeper;
-  exports io.quorate.server.audit to
-      io.quorate.zookeeper;
-  exports io.quorate.server.backup to
+  exports io.quorate.server.base.process to
       io.quorate.app,
-      io.quorate.cli,
-      io.quorate.serversimulator;
+      io.quorate.serversimulator,
+      io.quorate.zookeeper;
+  exports io.quorate.server.base.rpc to
+      io.quorate.zookeeper;
   exports io.quorate.server.call to
       io.quorate.zookeeper;
+  exports io.quorate.server.call.activity to
+      io.quorate.zookeeper;
+  exports io.quorate.server.call.admission to
+      io.quorate.zookeeper;
+  exports io.quorate.server.call.audit to
+      io.quorate.zookeeper;
   exports io.quorate.server.cluster to
-      io.quorate.serversimulator,
-      io.quorate.zookeeper;
-  exports io.quorate.server.discovery to
-      io.quorate.app;
-  exports io.quorate.server.etcd to
-      io.quorate.app;
-  exports io.quorate.server.extension to
-      io.quorate.serversimulator,
-      io.quorate.zookeeper;
-  exports io.quorate.server.http to
-      io.quorate.zookeeper;
-  exports io.quorate.server.join to
-      io.quorate.serversimulator;
-  exports io.quorate.server.keyspace to
       io.quorate.app,
+      io.quorate.serversimulator,
+      io.quorate.zookeeper;
+  exports io.quorate.server.keyspace to
       io.quorate.zookeeper;
   exports io.quorate.server.keyspace.hosting to
+      io.quorate.zookeeper;
+  exports io.quorate.server.keyspace.lease to
       io.quorate.zookeeper;
   exports io.quorate.server.keyspace.space to
       io.quorate.zookeeper;
   exports io.quorate.server.keyspace.status to
       io.quorate.cli;
-  exports io.quorate.server.lease to
+  exports io.quorate.server.port.extension to
       io.quorate.zookeeper;
-  exports io.quorate.server.metrics to
+  exports io.quorate.server.port.gateway to
+      io.quorate.app;
+  exports io.quorate.server.port.http to
       io.quorate.zookeeper;
-  exports io.quorate.server.process to
+  exports io.quorate.server.recovery to
+      io.quorate.app;
+  exports io.quorate.server.recovery.restore to
       io.quorate.app,
-      io.quorate.serversimulator,
-      io.quorate.zookeeper;
-  exports io.quorate.server.rpc to
-      io.quorate.zookeeper;
-  exports io.quorate.server.usage to
+      io.quorate.serversimulator;
+  exports io.quorate.server.service.backup to
+      io.quorate.app,
       io.quorate.cli;
+  exports io.quorate.server.service.usage to
+      io.quorate.cli;
+  exports io.quorate.server.start.discovery to
+      io.quorate.app;
 
-  uses io.quorate.server.extension.ProtocolPort.ZooKeeperProvider;
+  uses io.quorate.server.port.extension.ProtocolPort.ZooKeeperProvider;
 }

@@ -26,6 +26,6 @@ module io.quorate.zookeeper {
       io.quorate.migrate,
       io.quorate.workloads;
 
-  provides io.quorate.server.extension.ProtocolPort.ZooKeeperProvider with
+  provides io.quorate.server.port.extension.ProtocolPort.ZooKeeperProvider with
       io.quorate.zookeeper.ZooKeeperPort.Provider;
 }

@@ -7,7 +7,7 @@ import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.Layout;
 import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
-import io.quorate.server.process.LogQueue;
+import io.quorate.server.base.process.LogQueue;
 import java.time.Instant;
 import java.util.Map;
 import org.slf4j.event.KeyValuePair;

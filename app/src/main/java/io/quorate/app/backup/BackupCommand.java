@@ -3,7 +3,7 @@ package io.quorate.app.backup;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.client.Keyspace;
-import io.quorate.server.backup.ClusterSelection;
+import io.quorate.server.service.backup.ClusterSelection;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.quorate.app.backup;
 
 import io.quorate.cli.keyspace.RestoreSource;
-import io.quorate.server.backup.Restore;
-import io.quorate.server.process.ServerLimits;
+import io.quorate.server.base.process.ServerLimits;
+import io.quorate.server.recovery.restore.Restore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.quorate.app.backup;
 
 import io.quorate.cli.StatusLine;
-import io.quorate.server.backup.Restore;
+import io.quorate.server.recovery.restore.Restore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.quorate.app.backup;
 
 import io.quorate.backup.EtcdBackup;
 import io.quorate.cli.keyspace.RestoreSource;
-import io.quorate.server.backup.SavedKeyspaces;
 import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.service.backup.SavedKeyspaces;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

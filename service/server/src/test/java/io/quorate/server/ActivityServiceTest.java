@@ -29,7 +29,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.client.Credentials;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.Lock;
-import io.quorate.server.rpc.OpenCall;
+import io.quorate.server.base.rpc.OpenCall;
 import io.quorate.testsupport.SlowTest;
 import java.nio.file.Path;
 import java.util.ArrayList;

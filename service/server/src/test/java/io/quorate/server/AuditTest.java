@@ -23,7 +23,7 @@ class AuditTest {
 
   @TempDir private Path folder;
   private final LogCapture audit = new LogCapture(LogOptions.AUDIT);
-  private final LogCapture serverLog = new LogCapture("io.quorate.server.steps.CallAudit");
+  private final LogCapture serverLog = new LogCapture("io.quorate.server.call.steps.CallAudit");
 
   @AfterEach
   void detach() {
@@ -134,7 +134,7 @@ class AuditTest {
 
   @Test
   void audit_lines_and_slow_requests_are_written_by_threads_that_serve_nothing_else() {
-    LogCapture slow = new LogCapture("io.quorate.server.activity.SlowLog");
+    LogCapture slow = new LogCapture("io.quorate.server.call.activity.SlowLog");
     try (TestServer server =
         TestServer.alone(folder, TestServer.TIGHT, ON, "--warning-unary-request-duration=1us")) {
       post(server, "auth/role/add", "{'name':'reader'}");

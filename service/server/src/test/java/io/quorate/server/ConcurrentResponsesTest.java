@@ -13,7 +13,7 @@ import io.quorate.api.etcd.RequestOp;
 import io.quorate.api.etcd.TxnRequest;
 import io.quorate.memory.MemoryTable;
 import io.quorate.memory.Share;
-import io.quorate.server.process.ServerLimits;
+import io.quorate.server.base.process.ServerLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -9,6 +9,7 @@ import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.Member;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.ServerOptions;
+import io.quorate.server.start.DataOwner;
 import io.quorate.testsupport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -8,6 +8,7 @@ import io.quorate.api.etcd.MemberAddRequest;
 import io.quorate.api.etcd.MemberListRequest;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.server.flags.FlagException;
+import io.quorate.server.recovery.QuorumRecovery;
 import io.quorate.testsupport.FreePorts;
 import io.quorate.testsupport.SlowTest;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import io.quorate.api.etcd.StatusRequest;
 import io.quorate.api.replica.DescribeRequest;
 import io.quorate.api.replica.DescribeResponse;
 import io.quorate.api.replica.ReplicaGrpc;
-import io.quorate.server.process.ServerLimits;
+import io.quorate.server.base.process.ServerLimits;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

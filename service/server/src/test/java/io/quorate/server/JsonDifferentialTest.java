@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.system.Child;
-import io.quorate.server.process.ServerLimits;
+import io.quorate.server.base.process.ServerLimits;
 import io.quorate.testsupport.FreePorts;
 import io.quorate.testsupport.Programs;
 import io.quorate.testsupport.SystemTest;

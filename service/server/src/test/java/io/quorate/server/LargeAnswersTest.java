@@ -14,7 +14,7 @@ import io.quorate.api.session.OpenRequest;
 import io.quorate.api.session.SessionGrpc;
 import io.quorate.memory.MemoryTable;
 import io.quorate.memory.Share;
-import io.quorate.server.process.ServerLimits;
+import io.quorate.server.base.process.ServerLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;

@@ -17,7 +17,7 @@ import io.quorate.api.session.SessionGrpc;
 import io.quorate.api.transaction.CommitRequest;
 import io.quorate.api.transaction.Part;
 import io.quorate.api.transaction.TransactionsGrpc;
-import io.quorate.server.process.ServerLimits;
+import io.quorate.server.base.process.ServerLimits;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

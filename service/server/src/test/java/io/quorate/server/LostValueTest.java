@@ -22,7 +22,7 @@ import io.quorate.api.replica.DescribeResponse;
 import io.quorate.api.replica.ReplicaGrpc;
 import io.quorate.api.usage.UsageGrpc;
 import io.quorate.api.usage.UsageRequest;
-import io.quorate.server.process.ServerLimits;
+import io.quorate.server.base.process.ServerLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -10,7 +10,7 @@ import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.health.HealthCheckRequest;
 import io.quorate.api.health.HealthGrpc;
-import io.quorate.server.process.ServerLimits;
+import io.quorate.server.base.process.ServerLimits;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;

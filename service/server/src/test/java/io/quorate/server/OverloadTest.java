@@ -13,7 +13,7 @@ import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.PutResponse;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.memory.Share;
-import io.quorate.server.process.ServerLimits;
+import io.quorate.server.base.process.ServerLimits;
 import io.quorate.testsupport.SlowTest;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.etcd.CompactionRequest;
 import io.quorate.api.etcd.TxnRequest;
-import io.quorate.server.rpc.WorkerPool;
+import io.quorate.server.base.rpc.WorkerPool;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

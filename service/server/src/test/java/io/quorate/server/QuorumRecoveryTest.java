@@ -18,6 +18,7 @@ import io.quorate.runtime.recovery.StoppedNode;
 import io.quorate.server.cluster.KeyspaceCommand;
 import io.quorate.server.cluster.Quota;
 import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.recovery.QuorumRecovery;
 import io.quorate.testsupport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -24,7 +24,7 @@ import io.quorate.api.etcd.LeaseGrpc;
 import io.quorate.api.etcd.LeaseKeepAliveRequest;
 import io.quorate.api.etcd.LeaseKeepAliveResponse;
 import io.quorate.api.etcd.PutRequest;
-import io.quorate.server.process.ServerLimits;
+import io.quorate.server.base.process.ServerLimits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

@@ -14,7 +14,7 @@ import io.quorate.api.session.ExecuteResponse;
 import io.quorate.api.session.OpenRequest;
 import io.quorate.api.session.OpenResponse;
 import io.quorate.api.session.SessionGrpc;
-import io.quorate.server.process.ServerLimits;
+import io.quorate.server.base.process.ServerLimits;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -20,7 +20,7 @@ import io.quorate.api.etcd.WatchProgressRequest;
 import io.quorate.api.etcd.WatchRequest;
 import io.quorate.api.etcd.WatchResponse;
 import io.quorate.api.mvcc.Event;
-import io.quorate.server.process.ServerLimits;
+import io.quorate.server.base.process.ServerLimits;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -3,10 +3,10 @@ package io.quorate.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.backup.EtcdBackup;
-import io.quorate.server.QuorumRecovery;
 import io.quorate.server.TestServer;
-import io.quorate.server.backup.Restore;
 import io.quorate.server.flags.ServerOptions;
+import io.quorate.server.recovery.QuorumRecovery;
+import io.quorate.server.recovery.restore.Restore;
 import io.quorate.testsupport.FreePorts;
 import io.quorate.testsupport.SlowTest;
 import io.quorate.zookeeper.RawTreeClient.Record;

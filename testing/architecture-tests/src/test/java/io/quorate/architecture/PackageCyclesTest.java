@@ -2,13 +2,18 @@ package io.quorate.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +57,35 @@ class PackageCyclesTest {
                         > RuntimeLayers.FROM_BOTTOM.indexOf(layer));
           }
         });
+  }
+
+  /// The page lists the areas from the top. The package `flags` belongs to another module.
+  @Test
+  void each_area_of_the_server_uses_only_those_below() throws IOException {
+    String page = Files.readString(Project.folder("server").resolve("../../ARCHITECTURE.md"));
+    String section = page.split("\n## The server\n", 2)[1].split("\n## ", 2)[0];
+    List<String> fromTop =
+        Pattern.compile("(?m)^\\| `([a-z]+)` ")
+            .matcher(section)
+            .results()
+            .map(row -> row.group(1))
+            .collect(Collectors.toCollection(ArrayList::new));
+    fromTop.addFirst("");
+    fromTop.add("flags");
+    dependencies()
+        .forEach((own, used) ->
+            areaOf(own)
+                .ifPresent(area -> {
+                  assertThat(fromTop).contains(area);
+                  assertThat(used.stream().flatMap(other -> areaOf(other).stream()))
+                      .as("what %s uses", own)
+                      .isSubsetOf(fromTop.subList(fromTop.indexOf(area), fromTop.size()));
+                }));
+  }
+
+  private static Optional<String> areaOf(String name) {
+    String[] parts = (name + ".").split("\\.", -1);
+    return parts[0].equals("server") ? Optional.of(parts[1]) : Optional.empty();
   }
 
   @Test

@@ -1,8 +1,8 @@
 package io.quorate.server.call;
 
-import io.quorate.server.auth.Credentials;
-import io.quorate.server.auth.Identities;
-import io.quorate.server.auth.Identity;
+import io.quorate.server.call.auth.Credentials;
+import io.quorate.server.call.auth.Identities;
+import io.quorate.server.call.auth.Identity;
 import java.util.List;
 import java.util.Optional;
 

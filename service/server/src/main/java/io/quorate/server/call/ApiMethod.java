@@ -2,12 +2,12 @@ package io.quorate.server.call;
 
 import io.grpc.MethodDescriptor;
 import io.quorate.runtime.Outcome.Reason;
-import io.quorate.server.auth.Access;
+import io.quorate.server.base.rpc.MessageEncoder;
+import io.quorate.server.base.rpc.PartEncoder;
+import io.quorate.server.base.rpc.RangeStreamEncoder;
+import io.quorate.server.base.rpc.RequestParser;
+import io.quorate.server.call.auth.Access;
 import io.quorate.server.keyspace.request.ReadOptions;
-import io.quorate.server.rpc.MessageEncoder;
-import io.quorate.server.rpc.PartEncoder;
-import io.quorate.server.rpc.RangeStreamEncoder;
-import io.quorate.server.rpc.RequestParser;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;

@@ -1,6 +1,6 @@
 package io.quorate.server.call;
 
-import io.quorate.server.audit.AuditLine;
+import io.quorate.server.call.audit.AuditLine;
 import io.quorate.server.flags.AuditOptions.Topic;
 import java.util.function.BiFunction;
 import java.util.function.Function;

@@ -1,7 +1,7 @@
 package io.quorate.server.call;
 
 import io.grpc.Status;
-import io.quorate.server.rpc.OpenCall;
+import io.quorate.server.base.rpc.OpenCall;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.quorate.server.call;
 
 import io.quorate.grpc.ClientAddress;
-import io.quorate.server.auth.Identity;
+import io.quorate.server.call.auth.Identity;
 import io.quorate.server.keyspace.request.ReadOptions;
 
 /// All that a transport knows of a call beside its messages. A forwarded call carries it, so that

@@ -1,7 +1,7 @@
 package io.quorate.server.call;
 
 import io.grpc.Metadata;
-import io.quorate.server.auth.Credentials;
+import io.quorate.server.call.auth.Credentials;
 import io.quorate.server.keyspace.request.ReadOptions;
 import java.util.Optional;
 import java.util.OptionalLong;

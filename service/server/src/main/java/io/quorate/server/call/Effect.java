@@ -1,6 +1,6 @@
 package io.quorate.server.call;
 
-import io.quorate.server.rpc.RequestKeys;
+import io.quorate.server.base.rpc.RequestKeys;
 import java.util.List;
 
 /// What a request does.

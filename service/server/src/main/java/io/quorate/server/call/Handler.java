@@ -1,7 +1,7 @@
 package io.quorate.server.call;
 
 import com.google.protobuf.Message;
-import io.quorate.server.rpc.Requests;
+import io.quorate.server.base.rpc.Requests;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.BiConsumer;

@@ -1,7 +1,7 @@
 package io.quorate.server.call;
 
 import io.grpc.Status;
-import io.quorate.server.rpc.Errors;
+import io.quorate.server.base.rpc.Errors;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;

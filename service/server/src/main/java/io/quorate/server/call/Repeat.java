@@ -2,7 +2,7 @@ package io.quorate.server.call;
 
 import io.grpc.Status;
 import io.quorate.runtime.Outcome.Reason;
-import io.quorate.server.rpc.Errors;
+import io.quorate.server.base.rpc.Errors;
 import java.util.function.Function;
 import java.util.function.Predicate;
 

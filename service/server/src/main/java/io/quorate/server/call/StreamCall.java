@@ -2,9 +2,9 @@ package io.quorate.server.call;
 
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
-import io.quorate.server.rpc.Answers;
-import io.quorate.server.rpc.DeferredRequests;
-import io.quorate.server.rpc.Requests;
+import io.quorate.server.base.rpc.Answers;
+import io.quorate.server.base.rpc.DeferredRequests;
+import io.quorate.server.base.rpc.Requests;
 import java.util.List;
 import java.util.function.UnaryOperator;
 

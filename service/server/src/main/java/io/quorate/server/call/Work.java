@@ -3,8 +3,8 @@ package io.quorate.server.call;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.RequestOp;
 import io.quorate.api.etcd.TxnRequest;
+import io.quorate.server.base.rpc.RequestKeys;
 import io.quorate.server.keyspace.request.ReadOptions;
-import io.quorate.server.rpc.RequestKeys;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -12,13 +12,13 @@ import java.util.TreeSet;
 
 /// Binary format of members in the log, in snapshots and in answers at the peer port.
 public final class MemberFormat {
-  static final int VERSION = 4;
+  public static final int VERSION = 4;
 
   private static final int TEXTS_MAX = 0xFFFF;
 
   private MemberFormat() {}
 
-  static void requireVersion(Decoder<IOException> in) throws IOException {
+  public static void requireVersion(Decoder<IOException> in) throws IOException {
     int version = in.u8();
     if (version != VERSION) {
       throw new IOException("unknown format version %d, expected %d".formatted(version, VERSION));

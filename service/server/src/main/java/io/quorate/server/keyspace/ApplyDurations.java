@@ -6,10 +6,10 @@ import io.quorate.kv.KvError;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvResult;
 import io.quorate.kv.format.KvCodec;
-import io.quorate.server.metrics.Histogram;
-import io.quorate.server.metrics.MetricSource;
-import io.quorate.server.metrics.MetricsText;
-import io.quorate.server.metrics.MetricsText.Kind;
+import io.quorate.server.base.metrics.Histogram;
+import io.quorate.server.base.metrics.MetricSource;
+import io.quorate.server.base.metrics.MetricsText;
+import io.quorate.server.base.metrics.MetricsText.Kind;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

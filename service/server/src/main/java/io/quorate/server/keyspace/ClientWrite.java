@@ -12,10 +12,10 @@ import io.quorate.kv.state.ResponseSize;
 import io.quorate.kv.state.StorageGrowth;
 import io.quorate.protocol.Engine;
 import io.quorate.runtime.Consistency;
+import io.quorate.server.base.rpc.Errors;
+import io.quorate.server.base.rpc.KvReply;
+import io.quorate.server.base.rpc.OpenCall;
 import io.quorate.server.keyspace.request.ReadOptions;
-import io.quorate.server.rpc.Errors;
-import io.quorate.server.rpc.KvReply;
-import io.quorate.server.rpc.OpenCall;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.quorate.server.keyspace;
 
 import io.quorate.kv.state.KvStore;
-import io.quorate.server.metrics.Histogram;
-import io.quorate.server.metrics.MetricSource;
-import io.quorate.server.metrics.MetricsText;
-import io.quorate.server.metrics.MetricsText.Kind;
+import io.quorate.server.base.metrics.Histogram;
+import io.quorate.server.base.metrics.MetricSource;
+import io.quorate.server.base.metrics.MetricsText;
+import io.quorate.server.base.metrics.MetricsText.Kind;
 import java.time.Instant;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;

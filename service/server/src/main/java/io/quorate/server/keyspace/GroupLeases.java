@@ -8,7 +8,7 @@ import io.quorate.kv.state.KvStore;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Outcome;
-import io.quorate.server.lease.LeaseReplica;
+import io.quorate.server.keyspace.lease.LeaseReplica;
 import io.quorate.store.KvGroup;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

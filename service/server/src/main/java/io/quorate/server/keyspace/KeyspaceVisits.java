@@ -1,7 +1,7 @@
 package io.quorate.server.keyspace;
 
-import io.quorate.server.visit.Visit;
-import io.quorate.server.visit.VisitQueue;
+import io.quorate.server.base.visit.Visit;
+import io.quorate.server.base.visit.VisitQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;

@@ -5,10 +5,10 @@ import io.quorate.kv.Command;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvResult;
 import io.quorate.kv.format.KvCodec;
-import io.quorate.server.metrics.Histogram;
-import io.quorate.server.metrics.MetricSource;
-import io.quorate.server.metrics.MetricsText;
-import io.quorate.server.metrics.MetricsText.Kind;
+import io.quorate.server.base.metrics.Histogram;
+import io.quorate.server.base.metrics.MetricSource;
+import io.quorate.server.base.metrics.MetricsText;
+import io.quorate.server.base.metrics.MetricsText.Kind;
 import java.util.concurrent.atomic.LongAdder;
 
 /// Counts what happens to the leases of a keyspace, on the node's thread. Any thread reads the

@@ -3,10 +3,10 @@ package io.quorate.server.keyspace;
 import io.grpc.Status;
 import io.quorate.kv.state.KvStore;
 import io.quorate.kv.state.KvView;
-import io.quorate.server.rpc.HeldView;
-import io.quorate.server.rpc.OpenCall;
-import io.quorate.server.rpc.ReadEndedException;
-import io.quorate.server.rpc.RequestTimer;
+import io.quorate.server.base.rpc.HeldView;
+import io.quorate.server.base.rpc.OpenCall;
+import io.quorate.server.base.rpc.ReadEndedException;
+import io.quorate.server.base.rpc.RequestTimer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.quorate.server.port;
 
 import io.netty.channel.Channel;
 import io.quorate.memory.Account;
-import io.quorate.server.rpc.MemoryHolder;
+import io.quorate.server.base.rpc.MemoryHolder;
 import java.net.InetAddress;
 
 /// An accepted connection, as its [ConnectionLimit] sees it. Thread-safe.

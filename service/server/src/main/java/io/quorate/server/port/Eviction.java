@@ -1,9 +1,9 @@
 package io.quorate.server.port;
 
 import io.quorate.memory.Account;
-import io.quorate.server.metrics.MetricSource;
-import io.quorate.server.metrics.MetricsText;
-import io.quorate.server.rpc.MemoryHolder;
+import io.quorate.server.base.metrics.MetricSource;
+import io.quorate.server.base.metrics.MetricsText;
+import io.quorate.server.base.rpc.MemoryHolder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.quorate.grpc.GrpcConnections;
-import io.quorate.server.http.HttpConnections;
+import io.quorate.server.port.http.HttpConnections;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.quorate.net.ConnectionLog;
 import io.quorate.net.tls.TlsFailure;
-import io.quorate.server.auth.ClientCertificate;
+import io.quorate.server.call.auth.ClientCertificate;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;

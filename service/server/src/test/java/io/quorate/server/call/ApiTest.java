@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Metadata;
 import io.quorate.api.etcd.KVGrpc;
-import io.quorate.server.auth.Credentials;
+import io.quorate.server.call.auth.Credentials;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

@@ -2,15 +2,15 @@ package io.quorate.server.call;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.quorate.server.auth.Access;
-import io.quorate.server.auth.Authorization;
-import io.quorate.server.auth.Credentials;
-import io.quorate.server.auth.Identities;
-import io.quorate.server.auth.Logins;
-import io.quorate.server.auth.Tokens;
+import io.quorate.server.base.rpc.Reply;
+import io.quorate.server.call.auth.Access;
+import io.quorate.server.call.auth.Authorization;
+import io.quorate.server.call.auth.Credentials;
+import io.quorate.server.call.auth.Identities;
+import io.quorate.server.call.auth.Logins;
+import io.quorate.server.call.auth.Tokens;
 import io.quorate.server.cluster.AuthState;
 import io.quorate.server.cluster.KeyspaceEntry;
-import io.quorate.server.rpc.Reply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

@@ -9,6 +9,8 @@ import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.AlarmList.Alarm;
 import io.quorate.server.cluster.user.KeyRange;
 import io.quorate.server.cluster.user.Permission;
+import io.quorate.server.members.identity.ClusterInfo;
+import io.quorate.server.members.identity.RestoredFrom;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

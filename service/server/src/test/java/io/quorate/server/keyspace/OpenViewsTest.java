@@ -10,7 +10,7 @@ import io.quorate.kv.format.KvCodec;
 import io.quorate.kv.state.KvStore;
 import io.quorate.kv.state.KvView;
 import io.quorate.memory.Account;
-import io.quorate.server.rpc.ReadEndedException;
+import io.quorate.server.base.rpc.ReadEndedException;
 import io.quorate.store.KvStateMachine;
 import io.quorate.store.PageMemory;
 import io.quorate.store.StoreOptions;

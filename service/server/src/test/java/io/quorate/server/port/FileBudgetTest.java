@@ -3,7 +3,7 @@ package io.quorate.server.port;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.memory.Account;
-import io.quorate.server.metrics.MetricsText;
+import io.quorate.server.base.metrics.MetricsText;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -10,11 +10,11 @@ import io.grpc.Status;
 import io.quorate.api.etcd.WatchGrpc;
 import io.quorate.api.etcd.WatchRequest;
 import io.quorate.api.etcd.WatchResponse;
+import io.quorate.server.base.rpc.Answers;
+import io.quorate.server.base.rpc.Requests;
 import io.quorate.server.call.ApiMethod;
 import io.quorate.server.call.Handler;
 import io.quorate.server.call.TestCalls;
-import io.quorate.server.rpc.Answers;
-import io.quorate.server.rpc.Requests;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

@@ -4,7 +4,7 @@ import io.netty.util.NetUtil;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.tree.Identity;
 import io.quorate.memory.Account;
-import io.quorate.server.audit.AuditLine.Result;
+import io.quorate.server.call.audit.AuditLine.Result;
 import io.quorate.server.flags.Reason;
 import io.quorate.server.flags.ZooKeeperAccess;
 import java.net.InetAddress;

@@ -15,7 +15,7 @@ import io.quorate.kv.tree.Identity;
 import io.quorate.kv.tree.TreeError;
 import io.quorate.memory.AbandonedRequest;
 import io.quorate.memory.Account;
-import io.quorate.server.activity.Requester;
+import io.quorate.server.call.activity.Requester;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.zookeeper.login.ClientIdentities;

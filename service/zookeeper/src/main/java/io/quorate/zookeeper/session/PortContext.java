@@ -2,10 +2,10 @@ package io.quorate.zookeeper.session;
 
 import io.quorate.memory.Share;
 import io.quorate.net.ConnectionLog;
-import io.quorate.server.activity.RequestActivity;
-import io.quorate.server.admission.Admission;
+import io.quorate.server.base.process.ServerLimits;
+import io.quorate.server.call.activity.RequestActivity;
+import io.quorate.server.call.admission.Admission;
 import io.quorate.server.flags.ZooKeeperOptions;
-import io.quorate.server.process.ServerLimits;
 import io.quorate.transaction.Scheduler;
 import io.quorate.zookeeper.login.TreeAudit;
 import java.util.Optional;

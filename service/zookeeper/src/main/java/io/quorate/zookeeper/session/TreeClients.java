@@ -15,7 +15,7 @@ import io.quorate.runtime.Outcome;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.KeyspaceListener;
-import io.quorate.server.lease.LeaseTime;
+import io.quorate.server.keyspace.lease.LeaseTime;
 import io.quorate.transaction.Scheduler;
 import io.quorate.zookeeper.login.TreeAudit;
 import io.quorate.zookeeper.upkeep.SoftQuotas;

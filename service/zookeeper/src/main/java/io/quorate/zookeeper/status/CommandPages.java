@@ -1,7 +1,7 @@
 package io.quorate.zookeeper.status;
 
 import io.quorate.bytes.JsonText;
-import io.quorate.server.http.Page;
+import io.quorate.server.port.http.Page;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;

@@ -1,9 +1,9 @@
 package io.quorate.zookeeper.status;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.quorate.server.metrics.MetricSource;
-import io.quorate.server.metrics.MetricsText;
-import io.quorate.server.metrics.MetricsText.Kind;
+import io.quorate.server.base.metrics.MetricSource;
+import io.quorate.server.base.metrics.MetricsText;
+import io.quorate.server.base.metrics.MetricsText.Kind;
 import io.quorate.zookeeper.session.OpenConnections;
 import io.quorate.zookeeper.session.PortCounters;
 import io.quorate.zookeeper.session.TreeClients;

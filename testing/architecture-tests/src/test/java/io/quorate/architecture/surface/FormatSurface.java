@@ -29,12 +29,21 @@ final class FormatSurface {
               Format.SNAPSHOT_FILE, "snapshot file", 1, "wal.snapshot.SnapshotHeader", "VERSION"),
           new Entry(Format.STATE_FILE, "state file", 1, "wal.snapshot.Seal", "VERSION"),
           new Entry(Format.ARCHIVE, "archive", 1, "archive.format.Archive", "VERSION"),
-          new Entry(Format.JOIN_MESSAGES, "join messages", 1, "server.join.JoinRequest", "VERSION"),
           new Entry(
-              Format.DRAWN_IDENTITY, "drawn identity", 1, "server.join.IdentityFile", "VERSION"),
+              Format.JOIN_MESSAGES, "join messages", 1, "server.start.join.JoinRequest", "VERSION"),
+          new Entry(
+              Format.DRAWN_IDENTITY,
+              "drawn identity",
+              1,
+              "server.start.join.IdentityFile",
+              "VERSION"),
           new Entry(Format.HANDSHAKE, "handshake of peers", 1, "net.HandshakeCodec", "VERSION"),
           new Entry(
-              Format.MEMBER_CALLS, "calls between members", 1, "server.peer.Packet", "VERSION"),
+              Format.MEMBER_CALLS,
+              "calls between members",
+              1,
+              "server.base.peer.Packet",
+              "VERSION"),
           new Entry(
               Format.PEER_MESSAGES,
               "messages between peers",

@@ -2,8 +2,8 @@ package io.quorate.simulator.server;
 
 import io.quorate.backup.EtcdBackup;
 import io.quorate.protocol.NodeId;
-import io.quorate.server.backup.Restore;
 import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.recovery.restore.Restore;
 import io.quorate.wal.Identity;
 import io.quorate.wal.WalOptions;
 import io.quorate.wal.memory.MemoryDisk;

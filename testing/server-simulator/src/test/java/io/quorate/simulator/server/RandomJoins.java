@@ -13,7 +13,7 @@ import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.Placement;
-import io.quorate.server.join.DrawnIdentity;
+import io.quorate.server.start.join.DrawnIdentity;
 import io.quorate.simulator.server.AutoCluster.Host;
 import io.quorate.simulator.world.Machine;
 import io.quorate.simulator.world.ReplicatedGroup;

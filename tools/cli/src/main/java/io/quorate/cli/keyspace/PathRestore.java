@@ -7,7 +7,7 @@ import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.kv.tree.Subtree;
 import io.quorate.kv.tree.SubtreePlan;
-import io.quorate.server.backup.ZnodeUpload;
+import io.quorate.server.service.backup.ZnodeUpload;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;

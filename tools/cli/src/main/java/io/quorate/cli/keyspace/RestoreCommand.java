@@ -14,7 +14,7 @@ import io.quorate.cli.archive.PointFlags;
 import io.quorate.cli.archive.TimelineFlag;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
-import io.quorate.server.backup.KeyspaceUpload;
+import io.quorate.server.service.backup.KeyspaceUpload;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import io.quorate.runtime.Outcome;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.session.SessionResult;
 import io.quorate.runtime.session.Sessions;
-import io.quorate.server.rpc.Errors;
+import io.quorate.server.base.rpc.Errors;
 import io.quorate.store.KvGroup;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package io.quorate.server.keyspace.space;
 
-import io.quorate.server.visit.Visit;
+import io.quorate.server.base.visit.Visit;
 import io.quorate.store.KvGroup;
 import java.time.Duration;
 

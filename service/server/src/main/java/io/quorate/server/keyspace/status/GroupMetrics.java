@@ -1,7 +1,7 @@
 package io.quorate.server.keyspace.status;
 
-import io.quorate.server.metrics.MetricSource;
-import io.quorate.server.metrics.MetricsText;
+import io.quorate.server.base.metrics.MetricSource;
+import io.quorate.server.base.metrics.MetricsText;
 import java.util.function.Supplier;
 
 /// Metrics of all groups of this node.

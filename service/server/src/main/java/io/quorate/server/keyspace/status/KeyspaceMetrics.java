@@ -2,10 +2,10 @@ package io.quorate.server.keyspace.status;
 
 import io.quorate.memory.MemoryAccounts;
 import io.quorate.memory.Share;
+import io.quorate.server.base.metrics.MetricSource;
+import io.quorate.server.base.metrics.MetricsText;
+import io.quorate.server.base.metrics.MetricsText.Kind;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.metrics.MetricSource;
-import io.quorate.server.metrics.MetricsText;
-import io.quorate.server.metrics.MetricsText.Kind;
 import io.quorate.store.FileHealth;
 import java.time.Instant;
 import java.util.Map;

@@ -5,12 +5,12 @@ import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.ReplicaStatus;
+import io.quorate.server.base.metrics.MetricSource;
+import io.quorate.server.base.metrics.MetricsText;
+import io.quorate.server.base.metrics.MetricsText.Kind;
+import io.quorate.server.base.metrics.PromptAnswer;
 import io.quorate.server.flags.EtcdVersion;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.metrics.MetricSource;
-import io.quorate.server.metrics.MetricsText;
-import io.quorate.server.metrics.MetricsText.Kind;
-import io.quorate.server.metrics.PromptAnswer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

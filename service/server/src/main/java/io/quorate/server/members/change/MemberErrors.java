@@ -3,8 +3,8 @@ package io.quorate.server.members.change;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.quorate.protocol.Event.ChangeRefused;
+import io.quorate.server.base.rpc.Errors;
 import io.quorate.server.cluster.MemberAnswer;
-import io.quorate.server.rpc.Errors;
 import java.util.List;
 import java.util.stream.Collectors;
 

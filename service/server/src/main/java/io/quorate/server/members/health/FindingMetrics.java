@@ -1,10 +1,10 @@
 package io.quorate.server.members.health;
 
+import io.quorate.server.base.metrics.MetricSource;
+import io.quorate.server.base.metrics.MetricsText;
 import io.quorate.server.members.facts.Finding;
 import io.quorate.server.members.facts.Finding.Kind;
 import io.quorate.server.members.facts.HealthChecks;
-import io.quorate.server.metrics.MetricSource;
-import io.quorate.server.metrics.MetricsText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.quorate.simulator.server.inprocess;
 
 import io.quorate.server.ServerCore;
+import io.quorate.server.base.process.ServerLimits;
 import io.quorate.server.flags.ZooKeeperOptions;
-import io.quorate.server.process.ServerLimits;
 import io.quorate.zookeeper.ZooKeeperPort;
 import java.time.Duration;
 import java.util.concurrent.Executor;

@@ -1,7 +1,0 @@
-/// Keeps keyspaces from delaying each other. [io.quorate.server.admission.Admission] refuses
-/// requests beyond the rate limits of a keyspace, and bounds its requests in progress while others
-/// are active.
-@NullMarked
-package io.quorate.server.admission;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,7 @@
+package io.quorate.server.base.metrics;
+
+/// Provides some of the server's metrics.
+@FunctionalInterface
+public interface MetricSource {
+  void writeTo(MetricsText text);
+}

@@ -1,0 +1,34 @@
+package io.quorate.server.call.auth;
+
+import io.quorate.server.cluster.AuthState;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The users and roles of one revision, and what each user may do. That is computed when a user is
+/// first seen, and only once. Thread-safe.
+public final class Authorization {
+  private final AuthState state;
+  private final boolean hasBindings;
+  private final Map<String, UserRights> rights = new ConcurrentHashMap<>();
+
+  public Authorization(AuthState state) {
+    this.state = state;
+    this.hasBindings = state.hasBindings();
+  }
+
+  public AuthState state() {
+    return state;
+  }
+
+  /// Whether any user is bound to a keyspace.
+  public boolean hasBindings() {
+    return hasBindings;
+  }
+
+  /// The rights of a user. One who does not exist has none.
+  public UserRights rights(String user) {
+    return state.users().containsKey(user)
+        ? rights.computeIfAbsent(user, name -> UserRights.of(name, state))
+        : UserRights.NONE;
+  }
+}

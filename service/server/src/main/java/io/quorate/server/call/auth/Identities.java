@@ -1,0 +1,12 @@
+package io.quorate.server.call.auth;
+
+import java.util.function.Supplier;
+
+/// Makes the [Identity] of each call.
+///
+/// @param users the latest ones that this member knows; no call waits for newer ones here
+public record Identities(Supplier<Authorization> users, Logins logins) {
+  public Identity of(Credentials credentials) {
+    return new Identity(this, credentials);
+  }
+}

@@ -1,0 +1,140 @@
+package io.quorate.server.call.forward;
+
+import io.grpc.Status;
+import io.quorate.server.base.metrics.MetricSource;
+import io.quorate.server.base.rpc.Errors;
+import io.quorate.server.base.rpc.PartEncoder;
+import io.quorate.server.base.rpc.RequestTimer.Stage;
+import io.quorate.server.call.Call;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.StreamCall;
+import io.quorate.server.call.UnaryCall;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/// Decides for each call of a client whether this member executes it or forwards it. The port ends
+/// a call at its deadline, and that cancels it at the replica, too.
+///
+/// Thread-safe.
+public final class Forwarder {
+  private final ForwardingParts parts;
+  private final KeyspaceRoutes routes;
+  private final LongAdder forwarded = new LongAdder();
+  private volatile boolean isStopped;
+
+  // Owned by the node's thread.
+  private final Set<ForwardedCall> open = new LinkedHashSet<>();
+  private final Map<Object, Long> connectionIds = new WeakHashMap<>();
+  private long lastConnectionId;
+
+  public Forwarder(ForwardingParts parts) {
+    this.parts = parts;
+    this.routes = parts.routes();
+  }
+
+  /// A [io.quorate.server.call.Step].
+  public void route(Call<?, ?> call) {
+    if (!call.method().has(Handler.Trait.AT_REPLICA)) {
+      call.proceed();
+      return;
+    }
+    switch (call) {
+      case UnaryCall<?, ?> unary -> routeUnary(unary);
+      case StreamCall<?, ?> stream -> routeStream(stream);
+    }
+  }
+
+  /// This member tries a call itself although it may have no replica, or lose it meanwhile.
+  private void routeUnary(UnaryCall<?, ?> call) {
+    if (routes.isEverywhere(call.keyspace())) {
+      call.proceed();
+    } else if (routes.isLocal(call.keyspace())) {
+      call.ifReplicaIsGone(error -> forward(call, !Errors.isWithoutEffect(error)));
+      call.proceed();
+    } else {
+      forward(call, false);
+    }
+  }
+
+  private <Q, A> void forward(UnaryCall<Q, A> call, boolean mayHaveEffect) {
+    if (isStopped) { // the node's thread may have ended
+      call.fail(mayHaveEffect ? Errors.STOPPED : Errors.withoutEffect(Errors.STOPPED));
+      return;
+    }
+    call.enter(Stage.FORWARDING, parts.nodeClock().getAsLong());
+    PartEncoder encoder = call.newPartEncoder();
+    ForwardedRequest.Body body =
+        new ForwardedRequest.Body(
+            call.method().fullName(),
+            encoder == null ? "" : encoder.format(),
+            call.shortBytesMax(),
+            Wire.encode(call.method().descriptor().getRequestMarshaller(), call.request()));
+    ForwardedCall forwarded =
+        new ForwardedCall(parts, call.head(), body, new UnaryRelay<>(parts, call), mayHaveEffect);
+    begin(forwarded, call.client());
+    call.onAbandon(() -> parts.calls().execute(() -> forwarded.fail(Status.CANCELLED)));
+  }
+
+  /// A stream cannot change its replica, so its route must be known before it begins.
+  private void routeStream(StreamCall<?, ?> call) {
+    if (routes.isUnlisted(call.keyspace())) {
+      parts
+          .keyspaces()
+          .refreshFor(
+              call.keyspace(),
+              outcome ->
+                  call.continueRead(outcome, _ -> call.answerBy(Runnable::run, () -> open(call))));
+    } else {
+      open(call);
+    }
+  }
+
+  private <Q, A> void open(StreamCall<Q, A> call) {
+    if (routes.isLocal(call.keyspace())) {
+      call.proceed();
+    } else {
+      StreamRelay<Q, A> relay = new StreamRelay<>(parts, call);
+      begin(relay.call(), this);
+      call.passTo(relay);
+    }
+  }
+
+  private void begin(ForwardedCall call, Object connection) {
+    forwarded.increment();
+    parts
+        .calls()
+        .execute(() -> {
+          if (isStopped) {
+            call.fail(Errors.withoutEffect(Errors.STOPPED));
+          } else {
+            open.add(call);
+            call.begin(
+                connectionIds.computeIfAbsent(connection, _ -> ++lastConnectionId),
+                () -> open.remove(call));
+          }
+        });
+  }
+
+  public MetricSource metrics() {
+    return text ->
+        text.counter(
+            "quorate_forwarded_calls_total",
+            forwarded.sum(),
+            "Calls that this member has passed to a replica of their keyspace.");
+  }
+
+  /// Refuses new calls, and ends those that would not end by themselves.
+  public void stop() {
+    isStopped = true;
+    parts
+        .calls()
+        .execute(() ->
+            List.copyOf(open).stream()
+                .filter(ForwardedCall::isLasting)
+                .forEach(call -> call.fail(Errors.STOPPED)));
+  }
+}

@@ -1,3 +1,0 @@
-/// The gRPC services of etcd. [io.quorate.server.etcd.EtcdServices] creates them. They check and
-/// map requests, pass them to the keyspace's group, and answer with etcd's responses and errors.
-package io.quorate.server.etcd;

@@ -1,3 +1,0 @@
-/// Decides whether a request may be executed: by the rights of its user
-/// ([io.quorate.server.guard.AccessGuard]), and by the active alarms.
-package io.quorate.server.guard;

@@ -1,0 +1,3 @@
+/// When leases end. [io.quorate.server.keyspace.lease.LeaseKeeper] describes it.
+@org.jspecify.annotations.NullMarked
+package io.quorate.server.keyspace.lease;

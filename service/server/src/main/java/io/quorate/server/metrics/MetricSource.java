@@ -1,7 +1,0 @@
-package io.quorate.server.metrics;
-
-/// Provides some of the server's metrics.
-@FunctionalInterface
-public interface MetricSource {
-  void writeTo(MetricsText text);
-}

@@ -1,0 +1,197 @@
+package io.quorate.server.service.backup;
+
+import io.quorate.api.keyspace.BeginRestoreRequest;
+import io.quorate.api.keyspace.BeginRestoreResponse;
+import io.quorate.api.keyspace.ContinueRestoreRequest;
+import io.quorate.backup.EtcdBackup;
+import io.quorate.backup.Origin;
+import io.quorate.bytes.Bytes;
+import io.quorate.client.KeyspaceAdmin;
+import io.quorate.kv.KeyValue;
+import io.quorate.kv.tree.Tree;
+import io.quorate.server.base.rpc.ResponseMapper;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/// Sends one keyspace of a backup to a running cluster: its leases, and the last version of each
+/// key. The file is read completely before anything changes. Keys, but not values, are kept in
+/// memory.
+
+public final class KeyspaceUpload {
+  /// Leaves room for the revisions that follow.
+  public static final long REVISION_MAX = 1L << 62;
+
+  /// The longest lease. As in [io.quorate.server.recovery.restore.Restore], it stands in for one
+  /// that a key has and the backup lacks.
+  public static final long TTL_MAX_SECONDS = 9_000_000_000L;
+
+  private static final int PART_BYTES = 256 << 10;
+  private static final int PART_LEASES = 128;
+
+  /// @param savedRevision the revision of the backup
+  /// @param mayBeBehind whether a member without a leader wrote the backup
+  public record Result(
+      int keys,
+      int leases,
+      long savedRevision,
+      long revision,
+      boolean mayBeBehind,
+      Optional<Origin> origin) {}
+
+  private record KeyVersion(long revision, int sub, long footprint) {}
+
+  private final KeyspaceAdmin cluster;
+  private final ContinueRestoreRequest.Builder part;
+  private final Map<Bytes, KeyVersion> lastVersions = new HashMap<>();
+  private final SortedMap<Long, Long> leaseSeconds = new TreeMap<>();
+  private LongConsumer progress = _ -> {};
+  private Consumer<String> warnings = _ -> {};
+
+  /// Of a tree. It is sent last, because a tree takes no further keys.
+  private Optional<KeyValue> marker = Optional.empty();
+
+  private long partBytes;
+  private boolean reusesRevisions;
+  private boolean mayRepeatRevisions;
+
+  /// @param name of the keyspace in the cluster
+  public KeyspaceUpload(KeyspaceAdmin cluster, String name) {
+    this.cluster = cluster;
+    this.part =
+        ContinueRestoreRequest.newBuilder().setName(name).setAfterRevision(1).setRevision(1);
+  }
+
+  /// Whether the cluster has replaced the keyspace by one that waits for its keys.
+  public boolean hasBegun() {
+    return part.getGroup() != 0;
+  }
+
+  /// @param listener gets the size of each part that the cluster has taken
+  public void reportProgress(LongConsumer listener) {
+    progress = listener;
+  }
+
+  /// @param listener gets the reason if the backup may lack keys, before anything changes. It may
+  ///   end the upload with an exception
+  public void reportDoubt(Consumer<String> listener) {
+    warnings = listener;
+  }
+
+  /// Ignores the revisions that earlier keyspaces with the name have used.
+  public void reuseRevisions() {
+    reusesRevisions = true;
+  }
+
+  /// Whether the cluster did not know the revisions of earlier keyspaces with the name.
+  public boolean mayRepeatRevisions() {
+    return mayRepeatRevisions;
+  }
+
+  /// To be called once.
+  ///
+  /// @param source the keyspace to take from the file, see [SavedKeyspaces#select]
+  /// @param replaces whether an open keyspace of the same name is deleted
+  /// @param addedRevisions see [io.quorate.server.recovery.restore.Restore]; but the history is
+  ///   always compacted, and the keyspace continues above the revisions that its name has used
+  public Result run(Path file, String source, boolean replaces, long addedRevisions)
+      throws IOException {
+    try (EtcdBackup all = EtcdBackup.open(file)) {
+      EtcdBackup backup = SavedKeyspaces.select(all, source, part.getName());
+      if (addedRevisions > REVISION_MAX - backup.revision()) {
+        throw new IOException("--bump-revision %d is too large".formatted(addedRevisions));
+      }
+      survey(backup);
+      backup.doubt().ifPresent(warnings);
+      BeginRestoreResponse begun =
+          cluster.beginRestore(
+              BeginRestoreRequest.newBuilder()
+                  .setName(part.getName())
+                  .setReplace(replaces)
+                  .setZnodes(marker.isPresent())
+                  .setReuseRevisions(reusesRevisions)
+                  .setBytes(lastVersions.values().stream().mapToLong(KeyVersion::footprint).sum())
+                  .build());
+      part.setGroup(begun.getGroup());
+      if (marker.isPresent() && !begun.getZnodes()) {
+        throw new IOException(
+            "znodes need cluster version 0.7, and keyspace %s stays closed: drop it, or finish the upgrade and restore it again"
+                .formatted(part.getName()));
+      }
+      mayRepeatRevisions = !begun.hasMinRevision();
+      leaseSeconds.forEach((id, seconds) -> {
+        part.addLeasesBuilder().setId(id).setTtl(seconds);
+        if (part.getLeasesCount() == PART_LEASES) {
+          sendPart();
+        }
+      });
+      backup.changes(this::add);
+      part.setRevision(
+              Math.max(
+                  reusesRevisions
+                      ? backup.revision() + addedRevisions
+                      : backup.revisionAfter(addedRevisions),
+                  begun.getMinRevision()))
+          .setLast(true);
+      if (marker.isPresent()) {
+        part.setRevision(Math.max(part.getRevision(), backup.revision() + 1));
+        part.addKeys(
+            ResponseMapper.keyValue(
+                Tree.markerAfterRestore(marker.get(), backup.revision(), part.getRevision())));
+      }
+      sendPart();
+      return new Result(
+          lastVersions.size() + (marker.isPresent() ? 1 : 0),
+          leaseSeconds.size(),
+          backup.revision(),
+          part.getRevision(),
+          backup.mayBeBehind(),
+          backup.origin());
+    }
+  }
+
+  private void survey(EtcdBackup backup) throws IOException {
+    backup.leases().forEach(lease -> leaseSeconds.put(lease.id(), lease.ttl()));
+    backup.changes((change, sub) -> {
+      if (change.key().equals(Tree.MARKER)) {
+        marker = Optional.of(change).filter(each -> !each.isDeletion());
+      } else if (change.isDeletion()) {
+        lastVersions.remove(change.key());
+      } else {
+        lastVersions.put(
+            Bytes.wrap(change.key().toArray()),
+            new KeyVersion(change.modRevision(), sub, change.footprint()));
+      }
+    });
+  }
+
+  /// The keys of one revision are in the same part.
+  private void add(KeyValue change, int sub) {
+    if (!new KeyVersion(change.modRevision(), sub, change.footprint())
+        .equals(lastVersions.get(change.key()))) {
+      return;
+    }
+    if (change.modRevision() > part.getRevision() && partBytes + change.footprint() > PART_BYTES) {
+      sendPart();
+    }
+    if (change.lease() != 0 && leaseSeconds.putIfAbsent(change.lease(), TTL_MAX_SECONDS) == null) {
+      part.addLeasesBuilder().setId(change.lease()).setTtl(TTL_MAX_SECONDS);
+    }
+
+    part.setRevision(change.modRevision()).addKeys(ResponseMapper.keyValue(change));
+    partBytes += change.footprint();
+  }
+
+  private void sendPart() {
+    cluster.continueRestore(part.build());
+    part.setAfterRevision(part.getRevision()).clearLeases().clearKeys();
+    progress.accept(partBytes);
+    partBytes = 0;
+  }
+}

@@ -1,0 +1,287 @@
+package io.quorate.server.service.quorate;
+
+import io.grpc.Status;
+import io.quorate.api.keyspace.BeginRestoreRequest;
+import io.quorate.api.keyspace.BeginRestoreResponse;
+import io.quorate.api.keyspace.ContinueRestoreRequest;
+import io.quorate.api.keyspace.ContinueRestoreResponse;
+import io.quorate.api.keyspace.KeyspacesGrpc;
+import io.quorate.api.keyspace.RestoredLease;
+import io.quorate.kv.Command;
+import io.quorate.kv.KeyValue;
+import io.quorate.kv.KvError;
+import io.quorate.kv.KvResponse;
+import io.quorate.kv.KvResult;
+import io.quorate.kv.tree.Tree;
+import io.quorate.runtime.Outcome;
+import io.quorate.server.base.rpc.OpenCall;
+import io.quorate.server.base.rpc.Reply;
+import io.quorate.server.base.rpc.RequestMapper;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
+import io.quorate.server.call.audit.AdministrationFields;
+import io.quorate.server.call.auth.Access.General;
+import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.Quota;
+import io.quorate.server.cluster.TimelineCommand;
+import io.quorate.server.flags.AuditOptions.Topic;
+import io.quorate.server.keyspace.hosting.HostedKeyspaces;
+import io.quorate.server.service.backup.KeyspaceUpload;
+import io.quorate.transaction.Participant;
+import io.quorate.transaction.Participants;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The methods of the `Keyspaces` service that load a backup into a running cluster. The keys go
+/// through the log of a new group, which no client can use before it has all of them.
+public final class RestoreService {
+  private final HostedKeyspaces keyspaces;
+  private final Participants participants;
+  private final ClusterState state;
+
+  public RestoreService(HostedKeyspaces keyspaces, Participants participants, ClusterState state) {
+    this.keyspaces = keyspaces;
+    this.participants = participants;
+    this.state = state;
+  }
+
+  public List<ApiMethod<?, ?>> methods() {
+    return List.of(
+        new ApiMethod<>(
+            KeyspacesGrpc.getBeginRestoreMethod(),
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.ADMINISTER.work(),
+            _ -> Repeat.NEVER,
+            Audit.administration((begin, _) ->
+                AdministrationFields.keyspace(begin.getName()).with("replace", begin.getReplace())),
+            List.of(),
+            Handler.atMember(this::begin)),
+        new ApiMethod<>(
+            KeyspacesGrpc.getContinueRestoreMethod(),
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.ADMINISTER.work(),
+            _ -> Repeat.NEVER,
+            new Audit.Changes<>(
+                Topic.ADMINISTRATION,
+                (part, _, _) ->
+                    part.getLast()
+                        ? Stream.of(AdministrationFields.keyspace(part.getName()))
+                        : Stream.empty()),
+            List.of(),
+            Handler.atMember(this::addPart)));
+  }
+
+  private void begin(BeginRestoreRequest request, Reply<BeginRestoreResponse> reply) {
+    String name = request.getName();
+    if (!KeyspaceEntry.isName(name)) {
+      reply.fail(KeyspaceService.badName(name));
+      return;
+    }
+    SettingChecks checks = new SettingChecks(keyspaces, state);
+    boolean isOfCluster = KeyspaceEntry.Policy.of(name) == KeyspaceEntry.Policy.CLUSTER;
+    if (isOfCluster && kindOf(request) != KeyspaceEntry.Kind.ofNew(name)) {
+      checks.object(
+          "the backup has %s, which the clients of keyspace '%s' cannot use; restore it under another name"
+              .formatted(request.getZnodes() ? "znodes" : "ordinary keys", name));
+    }
+    if (isOfCluster || request.getZnodes()) {
+      checks.requireTags();
+    }
+    checks.ifAllowed(reply, () -> replace(request, reply));
+  }
+
+  /// A backup without keys fits any keyspace.
+  private static KeyspaceEntry.Kind kindOf(BeginRestoreRequest request) {
+    if (request.getZnodes()) {
+      return KeyspaceEntry.Kind.ZNODES;
+    }
+    return request.getBytes() == 0
+        ? KeyspaceEntry.Kind.ofNew(request.getName())
+        : KeyspaceEntry.Kind.KEYS;
+  }
+
+  private void replace(BeginRestoreRequest request, Reply<BeginRestoreResponse> reply) {
+    String name = request.getName();
+    KeyspaceEntry former = state.catalogue().byName().get(name);
+    Quota quota =
+        former == null ? Quota.DEFAULT : former.withDefaults(keyspaces.defaults()).quota();
+    if (former != null && !former.isRestoring() && !request.getReplace()) {
+      reply.fail(
+          Status.ALREADY_EXISTS.withDescription(
+              "quorate: keyspace '%s' already exists; --replace deletes its data on all members"
+                  .formatted(name)));
+    } else if (!quota.allows(request.getBytes(), 0)) {
+      reply.fail(
+          Status.FAILED_PRECONDITION.withDescription(
+              "quorate: the keys take %d bytes, and keyspace '%s' may have %d; run 'quorate keyspace %s %s --quota-bytes BYTES', then restore with --replace"
+                  .formatted(
+                      request.getBytes(),
+                      name,
+                      quota.bytes(),
+                      former == null ? "create" : "update",
+                      name)));
+    } else {
+      keyspaces
+          .changes()
+          .beginRestore(
+              name,
+              kindOf(request),
+              former,
+              KeyspaceService.changed(name, reply, entry -> begun(request, entry, reply)));
+    }
+  }
+
+  private void begun(
+      BeginRestoreRequest request, KeyspaceEntry entry, Reply<BeginRestoreResponse> reply) {
+    BeginRestoreResponse.Builder response =
+        BeginRestoreResponse.newBuilder()
+            .setGroup(entry.group())
+            .setZnodes(entry.kind() == KeyspaceEntry.Kind.ZNODES);
+    if (!state.tracksRevisions()) {
+      reply.answer(response.build());
+    } else if (request.getReuseRevisions()) {
+      submit(
+          new TimelineCommand.SetFloor(entry.group(), 0),
+          reply,
+          () -> reply.answer(response.setMinRevision(0).build()));
+    } else {
+      reply.answer(response.setMinRevision(state.usedRevisions().floorOf(entry.name())).build());
+    }
+  }
+
+  private void submit(TimelineCommand command, OpenCall reply, Runnable then) {
+    keyspaces.timeline().submit(command, outcome -> reply.continueRead(outcome, _ -> then.run()));
+  }
+
+  private void addPart(ContinueRestoreRequest part, Reply<ContinueRestoreResponse> reply) {
+    SettingChecks checks = new SettingChecks(keyspaces, state);
+    long revisionMax =
+        Math.max(KeyspaceUpload.REVISION_MAX, state.usedRevisions().floorOf(part.getName()));
+    var _ = checks.inRange("the revision", part.getRevision(), 1, revisionMax);
+    for (RestoredLease lease : part.getLeasesList()) {
+      var _ =
+          checks.inRange(
+              "the time to live of a lease", lease.getTtl(), 1, KeyspaceUpload.TTL_MAX_SECONDS);
+      if (lease.getId() == 0) {
+        checks.object("the id of a lease must not be 0");
+      }
+    }
+    if (hasMarker(part)) {
+      checks.requireTags();
+    }
+    checks.ifAllowed(reply, () -> addCheckedPart(part, reply));
+  }
+
+  private static boolean hasMarker(ContinueRestoreRequest part) {
+    return part.getKeysList().stream()
+        .anyMatch(kv -> RequestMapper.bytes(kv.getKey()).equals(Tree.MARKER));
+  }
+
+  private void addCheckedPart(ContinueRestoreRequest part, Reply<ContinueRestoreResponse> reply) {
+    Optional<Participant> keyspace =
+        participants.find(part.getName()).filter(found -> found.id().value() == part.getGroup());
+    if (hasMarker(part)
+        && state
+            .catalogue()
+            .ofGroup(part.getGroup())
+            .filter(entry -> !part.getLast() || entry.kind() != KeyspaceEntry.Kind.ZNODES)
+            .isPresent()) {
+      reply.fail(
+          Status.INVALID_ARGUMENT.withDescription(
+              "quorate: only the last part of a restore of znodes can have the marker of a tree"));
+    } else if (keyspace.isPresent() && participants.isRestoring(part.getName())) {
+      grantLeases(
+          keyspace.get(), part.getLeasesList(), reply, () -> addKeys(keyspace.get(), part, reply));
+    } else if (keyspace.isPresent() && part.getLast()) {
+      reply.answer(ContinueRestoreResponse.getDefaultInstance()); // a repeated request
+    } else {
+      reply.fail(
+          Status.FAILED_PRECONDITION.withDescription(
+              "quorate: this restore has ended: its keyspace was dropped, replaced or opened"));
+    }
+  }
+
+  private static void grantLeases(
+      Participant keyspace, List<RestoredLease> leases, OpenCall reply, Runnable granted) {
+    if (leases.isEmpty()) {
+      granted.run();
+    }
+    List<Outcome<KvResult>> outcomes = new ArrayList<>();
+    for (RestoredLease lease : leases) {
+      keyspace.submitIdempotent(
+          new Command.GrantLease(lease.getId(), lease.getTtl()),
+          outcome -> {
+            outcomes.add(outcome);
+            if (outcomes.size() == leases.size()) {
+              reply.continueRead(
+                  outcomes.stream()
+                      .filter(each -> !(each instanceof Outcome.Done))
+                      .findFirst()
+                      .orElse(outcome),
+                  _ -> granted.run());
+            }
+          });
+    }
+  }
+
+  private void addKeys(
+      Participant keyspace, ContinueRestoreRequest part, Reply<ContinueRestoreResponse> reply) {
+    List<KeyValue> keys =
+        part.getKeysList().stream()
+            .map(kv ->
+                new KeyValue(
+                    RequestMapper.bytes(kv.getKey()),
+                    RequestMapper.bytes(kv.getValue()),
+                    kv.getCreateRevision(),
+                    kv.getModRevision(),
+                    kv.getVersion(),
+                    kv.getLease()))
+            .toList();
+    keyspace.submitIdempotent(
+        new Command.RestoreKeys(part.getAfterRevision(), part.getRevision(), keys),
+        outcome -> reply.continueRead(outcome, result -> keysAdded(part, result, reply)));
+  }
+
+  private void keysAdded(
+      ContinueRestoreRequest part, KvResult result, Reply<ContinueRestoreResponse> reply) {
+    ContinueRestoreResponse done = ContinueRestoreResponse.getDefaultInstance();
+    boolean repeatsMarker = result.equals(KvError.HAS_TREE) && hasMarker(part);
+    if (!(repeatsMarker || result.equals(new KvResponse.Commit(part.getRevision())))
+        || (part.getKeysCount() > 0 && part.getRevision() <= part.getAfterRevision())) {
+      reply.fail(
+          Status.INVALID_ARGUMENT.withDescription(
+              "quorate: the keys after revision %d are invalid, or do not follow those that were restored"
+                  .formatted(part.getAfterRevision())));
+    } else if (!part.getLast()) {
+      reply.answer(done);
+    } else if (state.tracksRevisions()) {
+      // The ceiling of the name must rise before a client sees the revision.
+      submit(
+          new TimelineCommand.Report(part.getGroup(), part.getRevision()),
+          reply,
+          () -> open(part, reply));
+    } else {
+      open(part, reply);
+    }
+  }
+
+  private void open(ContinueRestoreRequest part, Reply<ContinueRestoreResponse> reply) {
+    keyspaces
+        .changes()
+        .endRestore(
+            part.getGroup(),
+            KeyspaceService.changed(
+                part.getName(),
+                reply,
+                _ -> reply.answer(ContinueRestoreResponse.getDefaultInstance())));
+  }
+}

@@ -1,6 +1,0 @@
-/// The queue of a server's periodic work for keyspaces. A [io.quorate.server.visit.Visit] runs only
-/// if it was requested or its time has come, so a keyspace without work costs nothing.
-@NullMarked
-package io.quorate.server.visit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,15 @@
+package io.quorate.server.call.guard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.server.call.auth.Access;
+import org.junit.jupiter.api.Test;
+
+class RequiredAccessTest {
+  @Test
+  void leases_in_the_keyspace_of_zookeeper_need_the_right_to_write_there() {
+    assertThat(RequiredAccess.grant("default")).isEqualTo(Access.General.ANY_USER);
+    assertThat(((Access.AnyPermission) RequiredAccess.grant("zookeeper")).also())
+        .isInstanceOfSatisfying(Access.Keys.class, keys -> assertThat(keys.written()).hasSize(1));
+  }
+}
