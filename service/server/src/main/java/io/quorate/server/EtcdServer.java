@@ -352,7 +352,7 @@ public final class EtcdServer implements AutoCloseable {
                     "--zookeeper-listen needs the library io.quorate:quorate-zookeeper; add it to the dependencies"))
             .create(given, core.portHost(bounds, workers.reads()));
     for (HostPort address : given.listen()) {
-      ports.openForOthers(address, port::accept);
+      ports.openForOthers(address, port.keyspace(), port::accept);
     }
     repeat(ProtocolPort.TICK, port::tick);
     return port;

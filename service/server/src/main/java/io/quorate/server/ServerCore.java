@@ -149,6 +149,11 @@ public final class ServerCore {
         .toList();
   }
 
+  /// Why no other member should be stopped yet; empty if this one does its part.
+  public Optional<String> unreadiness() {
+    return members.readiness().missingVotes().or(members.readiness()::missingData);
+  }
+
   /// How often this server has visited a keyspace. Called on the node's thread.
   public long visitCount() {
     return keyspaces.visits().count();

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.quorate.memory.Account;
 import io.quorate.net.ConnectionLog;
 import io.quorate.server.base.metrics.MetricsText;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.port.extension.ProtocolPort;
 import io.quorate.server.port.http.Page;
@@ -83,6 +84,11 @@ public final class ZooKeeperPort implements ProtocolPort {
   }
 
   /// Renews sessions, and creates the keyspace if it is missing.
+  @Override
+  public String keyspace() {
+    return KeyspaceEntry.OF_TREES;
+  }
+
   @Override
   public void tick() {
     host.tick();

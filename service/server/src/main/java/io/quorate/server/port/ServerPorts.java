@@ -13,7 +13,6 @@ import io.quorate.server.base.metrics.MetricSource;
 import io.quorate.server.base.process.ServerLimits;
 import io.quorate.server.base.rpc.MemoryHolder;
 import io.quorate.server.base.rpc.RequestParser;
-import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.flags.Addresses;
 import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.flags.ServerOptions;
@@ -176,15 +175,15 @@ public final class ServerPorts implements AutoCloseable {
 
   /// Opens a port for clients of another protocol, whose connections need less memory without TLS.
   ///
+  /// @param keyspace for which the connections count
   /// @param accept adds the handlers of a new connection, and gets its account
   /// @throws IOException if the port cannot listen on the address
-  public void openForOthers(HostPort address, BiConsumer<Channel, Account> accept)
+  public void openForOthers(HostPort address, String keyspace, BiConsumer<Channel, Account> accept)
       throws IOException {
     open(
         new HttpUrl(address.tls(), address.host(), address.port()),
         limit.entrance(
-            address.tls() ? bounds.connectionsMax() : bounds.smallConnectionsMax(),
-            KeyspaceEntry.OF_TREES),
+            address.tls() ? bounds.connectionsMax() : bounds.smallConnectionsMax(), keyspace),
         forClients,
         listener ->
             new TcpPort(

@@ -117,9 +117,20 @@ final class RandomJoins implements AutoCloseable {
     hosts.add(cluster.add(hosts.size() + 1, true));
     injectFaults(25, 1500, WIPES_PER_PHASE, this::othersAreMajority, this::write);
     awaitMembers();
+    world.await(
+        "RepairedMembersTurnReady",
+        RECOVERY,
+        () -> unreadiness().isEmpty(),
+        () -> unreadiness().toString());
     for (Write write : List.copyOf(acknowledged)) {
       WRITES_SURVIVE.require(ask(client -> isStored(client, write)), "%s is missing", write);
     }
+  }
+
+  private List<String> unreadiness() {
+    return cluster.running().stream()
+        .flatMap(server -> server.core().unreadiness().stream())
+        .toList();
   }
 
   /// The world sees only the configurations of running replicas, and a newer one may be on a disk.

@@ -7,6 +7,7 @@ import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.Placement;
 import io.quorate.simulator.server.AutoCluster.Host;
+import io.quorate.simulator.world.Rule;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -36,6 +37,11 @@ final class TwoLostDisks {
         host.wipe();
         startAll(cluster, hosts);
       }
+      cluster.world.advance(Duration.ofSeconds(20));
+      for (Host host : hosts.subList(3, 5)) {
+        new Rule("ReplacementsAwaitRepairs")
+            .require(!isReady(host), "%s is ready, and blue lacks replicas", host);
+      }
       pauseMoves(cluster, server, false);
 
       ClusterState state = server.core().clusterState();
@@ -47,7 +53,16 @@ final class TwoLostDisks {
                   && placement(state).members().equals(Set.copyOf(state.memberIds())),
           () ->
               "the members are %s, and blue has %s".formatted(state.memberIds(), placement(state)));
+      cluster.world.await(
+          "RepairedMembersTurnReady",
+          RECOVERY,
+          () -> hosts.stream().allMatch(TwoLostDisks::isReady),
+          hosts::toString);
     }
+  }
+
+  private static boolean isReady(Host host) {
+    return host.server().orElseThrow().core().unreadiness().isEmpty();
   }
 
   private static Placement placement(ClusterState state) {

@@ -5,7 +5,7 @@ import io.quorate.server.base.metrics.MetricsText;
 import io.quorate.server.base.rpc.RequestTimer;
 import io.quorate.server.base.rpc.RequestTimer.Stage;
 import io.quorate.server.call.auth.RecentlyUsed;
-import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.flags.SlowThresholds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +72,8 @@ public final class RequestActivity implements MetricSource {
     this.syncNanos = syncNanos;
     this.groups = groups;
     this.startedAt = clock.getAsLong();
-    var _ = keyspace(KeyspaceEntry.DEFAULT); // its metrics exist before the first request
+    // Their metrics exist before the first request.
+    Catalogue.INITIAL.byName().keySet().forEach(this::keyspace);
   }
 
   /// The time for a [RequestTimer].

@@ -27,6 +27,9 @@ public interface ProtocolPort extends MetricSource {
   /// @param memory the account of the connection, which ends with it
   void accept(Channel channel, Account memory);
 
+  /// The keyspace that its clients use.
+  String keyspace();
+
   /// Does regular work, on the node's thread.
   void tick();
 
