@@ -79,16 +79,8 @@ public final class MemberArea {
             server.calls(),
             server.scheduler(),
             reporter,
-            () -> localHealth.encode(readiness.awaitsRepairsFor()));
-    this.health =
-        new HealthChecks(
-            state,
-            server.cluster(),
-            server.node(),
-            server.calls(),
-            poll,
-            server.names(),
-            server.wallClock());
+            () -> localHealth.encode(readiness.repairWait()));
+    this.health = new HealthChecks(server, poll);
     var rules =
         new Membership.Rules(
             options.memberRules().strict(),
@@ -153,6 +145,7 @@ public final class MemberArea {
   private boolean acceptsReplicas() {
     return server.state().placementSettings().zoneOf(server.self()).equals(server.options().zone())
         && server.cluster().hasLogRoom()
+        && !localHealth.diskStalls()
         && !KeyspaceSize.isNearlyFull(server.accounts().of(Share.RESIDENT));
   }
 

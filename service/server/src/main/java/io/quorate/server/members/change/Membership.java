@@ -514,13 +514,10 @@ public final class Membership {
     });
   }
 
-  private boolean risksMajority(NodeId member, ClusterView view) {
-    return rules.strict
-        && new Planner(view)
-            .obstaclesToRemovalOf(member).stream()
-                .anyMatch(wait ->
-                    wait.obstacle() == Obstacle.MAJORITY_AT_RISK
-                        && !node.isRemovalForced(member, wait.group().number()));
+  private static boolean risksMajority(NodeId member, ClusterView view) {
+    return new Planner(view)
+        .obstaclesToRemovalOf(member).stream()
+            .anyMatch(wait -> wait.obstacle() == Obstacle.MAJORITY_AT_RISK);
   }
 
   private void removeDrained(NodeId member) {

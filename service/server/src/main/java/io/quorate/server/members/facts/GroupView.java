@@ -129,8 +129,13 @@ public record GroupView(
   /// Whether the group can do with only these of its voters. If it has no working majority now,
   /// fewer voters may give it one.
   public boolean canShrinkTo(Collection<NodeId> kept) {
+    boolean isForced =
+        voters().stream().anyMatch(id -> !kept.contains(id) && member(id).isForcedOut());
     return spare(
-            kept, configuration.isQuorum(this::isWorking) ? Standing.WORKING : Standing.UNHEARD)
+            kept,
+            !isForced && configuration.isQuorum(this::isWorking)
+                ? Standing.WORKING
+                : Standing.UNHEARD)
         >= 0;
   }
 

@@ -10,6 +10,7 @@ import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.PlacementSettings;
+import io.quorate.server.cluster.ServerContext;
 import io.quorate.server.members.facts.MemberFacts.Contact;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -35,26 +36,21 @@ public final class HealthChecks {
   private final MemberPoll poll;
   private final EventNames names;
   private final InstantSource clock;
+  private final boolean isStrict;
 
   // Owned by the node's thread.
   private List<Consumer<ClusterView>> waiting = new ArrayList<>();
   private boolean isPolling;
 
-  public HealthChecks(
-      ClusterState state,
-      Group<?, ?> cluster,
-      GroupHost node,
-      MemberCalls calls,
-      MemberPoll poll,
-      EventNames names,
-      InstantSource clock) {
-    this.state = state;
-    this.cluster = cluster;
-    this.node = node;
-    this.calls = calls;
+  public HealthChecks(ServerContext server, MemberPoll poll) {
+    this.state = server.state();
+    this.cluster = server.cluster();
+    this.node = server.node();
+    this.calls = server.calls();
     this.poll = poll;
-    this.names = names;
-    this.clock = clock;
+    this.names = server.names();
+    this.clock = server.wallClock();
+    this.isStrict = server.options().memberRules().strict();
   }
 
   /// @param reply runs on the node's thread, so it should leave the diagnosis to another one
@@ -110,16 +106,20 @@ public final class HealthChecks {
     List<MemberFacts> facts = new ArrayList<>();
     for (Member member : asked) {
       NodeId id = new NodeId(member.id());
+      MemberHealth health = report.healthOf(id).orElse(MemberHealth.NONE);
+      boolean isDraining = state.isDraining(member.id());
       facts.add(
           new MemberFacts(
               id,
               names.node(id).orElse(id.toString()),
               settings.zoneOf(id),
               member.learner(),
-              settings.draining().contains(id),
+              isDraining,
+              isDraining && (!isStrict || node.isRemovalForced(id, cluster.number())),
               contact(member, report),
               report.acceptsReplicas(id),
-              report.healthOf(id).orElse(MemberHealth.NONE)));
+              health,
+              health.canWrite()));
     }
     facts.sort(Comparator.comparing(MemberFacts::name));
     return facts;

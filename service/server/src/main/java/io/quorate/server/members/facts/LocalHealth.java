@@ -48,8 +48,11 @@ public final class LocalHealth {
     machine = own;
   }
 
-  /// @param awaitsRepairsFor see [MemberHealth]
-  public Bytes encode(Duration awaitsRepairsFor) {
+  public boolean diskStalls() {
+    return machine.diskStalls();
+  }
+
+  public Bytes encode(MemberHealth.RepairWait repairWait) {
     List<GroupHealth> groups = keyspaces.groupHealth();
     long time = now.getAsLong();
     List<Condition> conditions = conditionsOfMember();
@@ -58,7 +61,7 @@ public final class LocalHealth {
             groups.stream().map(group -> replica(group, time)).toList(),
             conditions,
             certificates(),
-            awaitsRepairsFor)
+            repairWait)
         .encode();
   }
 

@@ -8,17 +8,21 @@ import io.quorate.server.cluster.PlacementSettings;
 ///
 /// @param name the id in hexadecimal digits if it has none yet
 /// @param zone empty if it shares a zone with no other
+/// @param isForcedOut whether the operator accepts that groups stall when it leaves
 /// @param acceptsReplicas false if it has reported that it cannot take another replica
 /// @param health as it has reported it
+/// @param canWrite false if its disk is full or stalls
 public record MemberFacts(
     NodeId id,
     String name,
     String zone,
     boolean isLearner,
     boolean isDraining,
+    boolean isForcedOut,
     Contact contact,
     boolean acceptsReplicas,
-    MemberHealth health) {
+    MemberHealth health,
+    boolean canWrite) {
   /// The best contact comes first. Only an observer that polls regularly can tell how long a
   /// silence lasts.
   public enum Contact {
@@ -46,22 +50,35 @@ public record MemberFacts(
         settings.zoneOf(id),
         member.learner(),
         settings.draining().contains(id),
+        false,
         contact,
         true,
-        MemberHealth.NONE);
+        MemberHealth.NONE,
+        true);
   }
 
   public static MemberFacts removed(NodeId id) {
     return new MemberFacts(
-        id, id.toString(), "", false, true, Contact.LOST, false, MemberHealth.NONE);
+        id, id.toString(), "", false, true, false, Contact.LOST, false, MemberHealth.NONE, false);
   }
 
   public MemberFacts withContact(Contact changed) {
-    return new MemberFacts(id, name, zone, isLearner, isDraining, changed, acceptsReplicas, health);
+    return new MemberFacts(
+        id,
+        name,
+        zone,
+        isLearner,
+        isDraining,
+        isForcedOut,
+        changed,
+        acceptsReplicas,
+        health,
+        canWrite);
   }
 
   public MemberFacts refusingReplicas() {
-    return new MemberFacts(id, name, zone, isLearner, isDraining, contact, false, health);
+    return new MemberFacts(
+        id, name, zone, isLearner, isDraining, isForcedOut, contact, false, health, canWrite);
   }
 
   public boolean answers() {
@@ -79,12 +96,6 @@ public record MemberFacts(
 
   public boolean needsReplacement() {
     return isDraining || contact.compareTo(Contact.LOST) >= 0;
-  }
-
-  public boolean canWrite() {
-    return health.conditions().stream()
-        .noneMatch(each ->
-            each.kind() == Finding.Kind.DISK_FULL || each.kind() == Finding.Kind.DISK_STALLED);
   }
 
   /// Whether it should be given further leaderships.

@@ -15,15 +15,26 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// What a member says about itself. Later releases may append fields, and add kinds of conditions.
-///
-/// @param awaitsRepairsFor how long it has been unready for the sake of repairs; zero if it is not
 public record MemberHealth(
     List<Replica> replicas,
     List<Condition> conditions,
     List<Certificate> certificates,
-    Duration awaitsRepairsFor) {
+    RepairWait repairWait) {
   public static final MemberHealth NONE =
-      new MemberHealth(List.of(), List.of(), List.of(), Duration.ZERO);
+      new MemberHealth(List.of(), List.of(), List.of(), RepairWait.NONE);
+
+  /// Whether a member is unready for the sake of repairs, and how it has started.
+  public enum RepairWait {
+    STARTED_EMPTY,
+    RESTARTED,
+    NONE
+  }
+
+  boolean canWrite() {
+    return conditions.stream()
+        .noneMatch(
+            each -> each.kind == Finding.Kind.DISK_FULL || each.kind == Finding.Kind.DISK_STALLED);
+  }
 
   /// @param hasJoined whether it has applied what was committed when its member started
   /// @param behind the age of its state if that exceeds the election timeout, otherwise zero
@@ -78,7 +89,9 @@ public record MemberHealth(
       out.text(shortened(each.description));
       out.u64(each.notBefore.getEpochSecond()).u64(each.notAfter.getEpochSecond());
     }
-    return out.u64(awaitsRepairsFor.toNanos()).toBytes();
+    return out.flag(repairWait != RepairWait.NONE)
+        .flag(repairWait == RepairWait.STARTED_EMPTY)
+        .toBytes();
   }
 
   /// A sentence may have several long keys.
@@ -122,7 +135,17 @@ public record MemberHealth(
               in.text(), Instant.ofEpochSecond(in.u64()), Instant.ofEpochSecond(in.u64())));
     }
     return new MemberHealth(
-        replicas, conditions, certificates, Duration.ofNanos(in.atEnd() ? 0 : in.u64()));
+        replicas,
+        conditions,
+        certificates,
+        in.atEnd() ? RepairWait.NONE : repairWait(in.flag(), in.flag()));
+  }
+
+  private static RepairWait repairWait(boolean waits, boolean hasStartedEmpty) {
+    if (!waits) {
+      return RepairWait.NONE;
+    }
+    return hasStartedEmpty ? RepairWait.STARTED_EMPTY : RepairWait.RESTARTED;
   }
 
   private static Finding.Kind kind(String name) {

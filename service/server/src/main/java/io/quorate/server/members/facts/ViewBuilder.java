@@ -67,9 +67,10 @@ final class ViewBuilder {
     return new GroupView(
         entry,
         configuration(number, replicas, wanted),
-        leader(number, replicas),
+        leader(entry, replicas),
         wanted,
-        entry.placement().isMoving() && report.isHeld(number),
+        (entry.placement().isMoving() || entry.limitsVoters(state.placementSettings()))
+            && report.isHeld(number),
         report.weight(number),
         replicas,
         facts);
@@ -102,17 +103,19 @@ final class ViewBuilder {
         .orElseGet(() -> new Configuration(otherwise, List.of(), List.of()));
   }
 
-  /// A follower's word counts only for a leader that has not answered for itself.
-  private Optional<NodeId> leader(long group, Map<NodeId, Replica> replicas) {
+  /// A follower's word counts only for a leader that has not answered for itself. A brief answer
+  /// covers only keyspaces.
+  private Optional<NodeId> leader(KeyspaceEntry entry, Map<NodeId, Replica> replicas) {
     return replicas.entrySet().stream()
         .filter(ViewBuilder::leads)
         .max(RECENCY)
         .map(Map.Entry::getKey)
-        .or(() -> Optional.ofNullable(report.leaders().get(group)))
+        .or(() -> Optional.ofNullable(report.leaders().get(entry.group())))
         .or(() ->
             replicas.values().stream()
                 .flatMap(replica -> replica.leader().stream())
                 .filter(leader -> !replicas.containsKey(leader))
+                .filter(leader -> entry.keyspace().isEmpty() || !report.isUp(leader))
                 .findFirst());
   }
 }

@@ -8,17 +8,20 @@ import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.PlacementSettings;
 import io.quorate.server.members.facts.ClusterView;
 import io.quorate.server.members.facts.GroupView;
+import io.quorate.server.members.facts.MemberFacts;
+import io.quorate.server.members.facts.MemberHealth.RepairWait;
 import io.quorate.server.members.facts.OwnVoters;
+import io.quorate.server.members.placement.NextStep;
 import io.quorate.server.members.placement.Obstacle;
 import io.quorate.server.members.placement.Planner;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,41 +31,49 @@ import org.slf4j.LoggerFactory;
 /// The groups that lack a voter, for whose repair a server that has just started stays unready. A
 /// rolling replacement would otherwise take their next voter, wherever the repair goes.
 ///
-/// The wait has no limit while the [Planner] has a move, or moves are paused. It ends for a group
-/// that cannot be repaired. One unready member stops a rollout, so a server that has started with
-/// its data leaves the wait to one that has waited longer: a restart of all does not leave all
-/// unready.
+/// The wait has no limit while moves run or are paused. It ends for a group that the [Planner]
+/// cannot repair. A server that has started with its data does not wait if a majority does so
+/// already: after a restart of all members, clients must find some that are ready.
 ///
 /// Thread-safe, except for [#review], which runs on the node's thread.
 final class AwaitedRepairs {
   private static final Logger LOG = LoggerFactory.getLogger(AwaitedRepairs.class);
 
+  /// A move that is due begins within seconds, unless its only target has missed a deadline.
+  private static final Duration LATE_MOVE_MAX = Duration.ofMinutes(5);
+
   private final ClusterState state;
   private final Function<KeyspaceEntry, List<NodeId>> ownVoters;
-  private final boolean hasStartedEmpty;
-  private final long startNanos;
+  private final RepairWait own;
 
-  /// Since when each group has been beyond repair.
+  // By group: since when it has had no majority, and since when any obstacle that may be permanent.
+  private final Map<Long, Long> stoppedSinceNanos = new HashMap<>();
   private final Map<Long, Long> stuckSinceNanos = new HashMap<>();
 
-  private final Set<Long> abandoned = ConcurrentHashMap.newKeySet();
+  // As of the last review.
+  private volatile Set<Long> abandoned = Set.of();
   private volatile Map<Long, Obstacle> obstacles = Map.of();
-  private volatile boolean isLeftToOther;
+  private volatile Set<NodeId> answering = Set.of();
+  private volatile boolean isLeftToOthers;
 
   /// @param ownVoters of this server's replica of one of the cluster's own groups
   AwaitedRepairs(
       ClusterState state,
       Function<KeyspaceEntry, List<NodeId>> ownVoters,
-      boolean hasStartedEmpty,
-      long startNanos) {
+      boolean hasStartedEmpty) {
     this.state = state;
     this.ownVoters = ownVoters;
-    this.hasStartedEmpty = hasStartedEmpty;
-    this.startNanos = startNanos;
+    this.own = hasStartedEmpty ? RepairWait.STARTED_EMPTY : RepairWait.RESTARTED;
   }
 
-  /// Needs no poll, so an ordinary start waits for none.
-  List<KeyspaceEntry> groups() {
+  private List<KeyspaceEntry> awaited() {
+    return lacking()
+        .filter(entry -> !isLeftToOthers && !abandoned.contains(entry.group()))
+        .toList();
+  }
+
+  /// Needs no poll unless a member drains, so an ordinary start waits for none.
+  private Stream<KeyspaceEntry> lacking() {
     List<Member> members = state.members();
     long able =
         members.stream()
@@ -70,12 +81,16 @@ final class AwaitedRepairs {
                 member.hasStarted() && !member.learner() && !state.isDraining(member.id()))
             .count();
     return state.catalogue().groups().stream()
-        .filter(entry -> !isLeftToOther && !abandoned.contains(entry.group()))
         .filter(entry ->
             entry.isTenant()
                 ? lacksReplica(entry.placement(), able)
-                : lacksOwnVoter(entry, members, able))
-        .toList();
+                : lacksOwnVoter(entry, members, able));
+  }
+
+  /// The removal of a dead member only marks it as draining, until its replicas are replaced.
+  private boolean isGone(NodeId member) {
+    return state.hasRemoved(member.value())
+        || (state.isDraining(member.value()) && !answering.contains(member));
   }
 
   /// A move that only adds a replica names its target before that has any data.
@@ -84,7 +99,7 @@ final class AwaitedRepairs {
         && (placement.members().size() < Math.min(placement.replicas(), ableMembers)
             || (placement.isMoving() && placement.leaving().isEmpty())
             || Stream.concat(placement.members().stream(), placement.leaving().stream())
-                .anyMatch(member -> state.hasRemoved(member.value())));
+                .anyMatch(this::isGone));
   }
 
   /// Without chosen voters, each member waits for its own vote.
@@ -92,63 +107,98 @@ final class AwaitedRepairs {
     PlacementSettings settings = state.placementSettings();
     int wanted = OwnVoters.countByZones(settings, members);
     return entry.limitsVoters(settings)
-        && ownVoters.apply(entry).stream().filter(voter -> !state.hasRemoved(voter.value())).count()
+        && ownVoters.apply(entry).stream().filter(voter -> !isGone(voter)).count()
             < (wanted == OwnVoters.ALL ? ableMembers : Math.min(wanted, ableMembers));
   }
 
-  /// Zero if this server waits for no group.
-  Duration waitedAt(long nowNanos) {
-    return groups().isEmpty() ? Duration.ZERO : Duration.ofNanos(nowNanos - startNanos);
+  RepairWait repairWait() {
+    return awaited().isEmpty() ? RepairWait.NONE : own;
   }
 
   /// Names the group with the gravest obstacle, and the way out.
   Optional<String> describe() {
-    List<KeyspaceEntry> lacking = groups();
-    return lacking.stream()
+    List<KeyspaceEntry> awaited = awaited();
+    return awaited.stream()
         .max(Comparator.comparing(this::obstacleOf))
         .map(worst ->
-            "this member waits for the groups that lack a replica (%d), such as %s, where %s: %s%s, and stop no other member before"
+            "this member waits for the groups that lack a replica (%d), such as %s, where %s: %s, and stop no other member meanwhile"
                 .formatted(
-                    lacking.size(),
+                    awaited.size(),
                     worst.title(),
                     obstacleOf(worst).cause(),
-                    obstacleOf(worst).nextStep(),
-                    worst.isTenant() ? " (or lower its --replicas)" : ""));
+                    obstacleOf(worst).nextStep()));
   }
 
   private Obstacle obstacleOf(KeyspaceEntry entry) {
     return obstacles.getOrDefault(entry.group(), Obstacle.MOVE);
   }
 
-  /// Ends the waits that a new view shows to be in vain.
+  /// Finds out from a new view which waits are in vain. An observer that is cut off sees no
+  /// majority anywhere, which says nothing about the groups.
   void review(ClusterView view, long nowNanos) {
-    Duration waited = Duration.ofNanos(nowNanos - startNanos);
-    Set<Long> lacking = groups().stream().map(KeyspaceEntry::group).collect(Collectors.toSet());
+    answering =
+        view.members().stream()
+            .filter(MemberFacts::answers)
+            .map(MemberFacts::id)
+            .collect(Collectors.toSet());
+    Set<Long> lacking = lacking().map(KeyspaceEntry::group).collect(Collectors.toSet());
     Planner planner = new Planner(view);
     Map<Long, Obstacle> found = new HashMap<>();
+    Set<Long> inVain = new HashSet<>();
     for (GroupView group : view.groups()) {
-      if (lacking.contains(group.number())) {
-        Obstacle obstacle = planner.obstacleTo(group).orElse(Obstacle.MOVE);
+      if (lacking.contains(group.number()) && !view.isCutOff()) {
+        Obstacle obstacle =
+            switch (planner.stepFor(group)) {
+              case NextStep.Wait wait -> wait.obstacle();
+              case NextStep.Move _ -> Obstacle.LATE_MOVE;
+              case NextStep.Rest _ -> Obstacle.MOVE; // it follows the cluster state
+            };
         found.put(group.number(), obstacle);
-        review(group, obstacle, view, nowNanos);
+        if (isPermanent(group.number(), obstacle, nowNanos)) {
+          inVain.add(group.number());
+          warnOnce(group, obstacle);
+        }
       }
     }
+    stoppedSinceNanos.keySet().retainAll(found.keySet());
+    stuckSinceNanos.keySet().retainAll(found.keySet());
     obstacles = found;
-    isLeftToOther =
-        isLeftToOther
-            || (!hasStartedEmpty
-                && view.members().stream()
-                    .anyMatch(other -> other.health().awaitsRepairsFor().compareTo(waited) > 0));
+    abandoned = inVain;
+    isLeftToOthers = own == RepairWait.RESTARTED && doEnoughWait(view);
   }
 
-  /// An observer that is cut off sees no majority anywhere, which says nothing about the groups.
-  private void review(GroupView group, Obstacle obstacle, ClusterView view, long nowNanos) {
-    Optional<Duration> patience = patience(obstacle).filter(_ -> !view.isCutOff());
-    if (patience.isEmpty()) {
-      stuckSinceNanos.remove(group.number());
-    } else if (nowNanos - stuckSinceNanos.computeIfAbsent(group.number(), _ -> nowNanos)
-        >= patience.get().toNanos()) {
-      abandoned.add(group.number());
+  /// A group without a majority has stopped anyway, so it gets only the time for an election.
+  private boolean isPermanent(long group, Obstacle obstacle, long nowNanos) {
+    Optional<Duration> patience = patience(obstacle);
+    long stopped = lasted(stoppedSinceNanos, group, obstacle == Obstacle.NO_MAJORITY, nowNanos);
+    if (obstacle == Obstacle.LATE_MOVE && obstacles.get(group) != obstacle) {
+      stuckSinceNanos.remove(group); // the former obstacle has just ended
+    }
+    long stuck = lasted(stuckSinceNanos, group, patience.isPresent(), nowNanos);
+    return stopped >= Readiness.LEADERLESS_NANOS_MAX
+        || patience.filter(limit -> stuck >= limit.toNanos()).isPresent();
+  }
+
+  private static long lasted(Map<Long, Long> sinceNanos, long group, boolean lasts, long nowNanos) {
+    if (!lasts) {
+      sinceNanos.remove(group);
+      return 0;
+    }
+    return nowNanos - sinceNanos.computeIfAbsent(group, _ -> nowNanos);
+  }
+
+  /// Empty if the obstacle never counts as permanent.
+  private Optional<Duration> patience(Obstacle obstacle) {
+    return switch (obstacle) {
+      case MOVE, OTHER_MOVES, PAUSE -> Optional.empty();
+      case LATE_MOVE -> Optional.of(LATE_MOVE_MAX);
+      case MAJORITY_AT_RISK, RECEIVER_DOWN, NO_ROOM, NO_RECEIVER, DAMAGE, NO_LEADER, NO_MAJORITY ->
+          Optional.of(state.placementSettings().replaceAfter());
+    };
+  }
+
+  private void warnOnce(GroupView group, Obstacle obstacle) {
+    if (!abandoned.contains(group.number())) {
       LOG.warn(
           "{} lacks a replica and cannot be repaired, because {}: {}. This member does not wait for it; run 'quorate member safe-to-stop' before you stop another",
           group.name(),
@@ -157,14 +207,21 @@ final class AwaitedRepairs {
     }
   }
 
-  /// How long an obstacle must last to count as permanent; empty if it never does. A group without
-  /// a majority has stopped anyway.
-  private Optional<Duration> patience(Obstacle obstacle) {
-    return switch (obstacle) {
-      case MOVE, OTHER_MOVES, PAUSE -> Optional.empty();
-      case MAJORITY_AT_RISK, RECEIVER_DOWN, NO_ROOM, NO_RECEIVER, DAMAGE, NO_LEADER ->
-          Optional.of(state.placementSettings().replaceAfter());
-      case NO_MAJORITY -> Optional.of(Duration.ofNanos(Readiness.LEADERLESS_NANOS_MAX));
-    };
+  /// All members use the same order, so the first ones always wait.
+  private boolean doEnoughWait(ClusterView view) {
+    List<MemberFacts> staying =
+        view.members().stream()
+            .filter(each -> each.answers() && !each.isDraining() && !each.isLearner())
+            .toList();
+    long before =
+        staying.stream()
+            .filter(other ->
+                switch (other.health().repairWait()) {
+                  case STARTED_EMPTY -> true;
+                  case RESTARTED -> other.id().compareTo(view.observer()) < 0;
+                  case NONE -> false;
+                })
+            .count();
+    return before > 0 && before >= Math.min(staying.size() / 2 + 1, staying.size() - 1);
   }
 }

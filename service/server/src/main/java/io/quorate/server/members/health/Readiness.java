@@ -9,6 +9,7 @@ import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.keyspace.status.GroupHealth;
 import io.quorate.server.members.facts.HealthChecks;
+import io.quorate.server.members.facts.MemberHealth.RepairWait;
 import io.quorate.store.FileHealth;
 import java.time.Duration;
 import java.util.List;
@@ -52,8 +53,7 @@ public final class Readiness {
     this.cluster = cluster;
     this.now = now;
     this.repairs =
-        new AwaitedRepairs(
-            state, this::votersOf, cluster.status().engine().lastIndex() == 0, now.getAsLong());
+        new AwaitedRepairs(state, this::votersOf, cluster.status().engine().lastIndex() == 0);
   }
 
   /// The groups in which this server does not vote yet, with advice for the operator. Empty if it
@@ -88,9 +88,9 @@ public final class Readiness {
     return missing;
   }
 
-  /// How long this server has been unready for the sake of repairs; zero if it is not.
-  public Duration awaitsRepairsFor() {
-    return hasTakenPart || isLearner() ? Duration.ZERO : repairs.waitedAt(now.getAsLong());
+  /// What this server reports to the others.
+  public RepairWait repairWait() {
+    return hasTakenPart || isLearner() ? RepairWait.NONE : repairs.repairWait();
   }
 
   private List<NodeId> votersOf(KeyspaceEntry entry) {
@@ -169,7 +169,7 @@ public final class Readiness {
         .schedule(
             LOG_INTERVAL,
             () -> {
-              if (awaitsRepairsFor().isZero()) {
+              if (repairWait() == RepairWait.NONE) {
                 log(views, logged);
                 return;
               }

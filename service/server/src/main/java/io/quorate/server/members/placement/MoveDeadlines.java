@@ -97,6 +97,10 @@ final class MoveDeadlines {
     return pausedUntilNanos.containsKey(member.id()) ? member.refusingReplicas() : member;
   }
 
+  boolean restrictsAny() {
+    return !pausedUntilNanos.isEmpty();
+  }
+
   void clear() {
     waits = Map.of();
     factors.clear();

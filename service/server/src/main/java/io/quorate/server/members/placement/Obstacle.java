@@ -4,6 +4,7 @@ package io.quorate.server.members.placement;
 public enum Obstacle {
   MOVE("a move is under way", "wait for new replicas"),
   OTHER_MOVES("other moves come first", "wait for new replicas"),
+  LATE_MOVE("a move is due, and has not begun", "see in the logs why a member gets no replicas"),
   PAUSE("moves are paused", "use 'quorate placement resume'"),
   MAJORITY_AT_RISK(
       "too few of the remaining voters work", "start its members and let them catch up"),

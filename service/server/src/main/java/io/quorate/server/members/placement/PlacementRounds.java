@@ -159,6 +159,7 @@ public final class PlacementRounds {
     ClusterView view =
         views.view(report, members.stream().map(deadlines::restrict).toList(), basis, ownVoters);
     Planner planner = new Planner(view);
+    boolean wasRestricted = deadlines.restrictsAny();
     deadlines
         .advance(
             scheduler.nanoTime(),
@@ -172,7 +173,11 @@ public final class PlacementRounds {
         view.clusterState().voters().equals(cluster.status().engine().configuration().voters());
     Optional<NextStep.Move> move = isCurrent ? planner.next() : Optional.empty();
     boolean isAtRest =
-        isCurrent && move.isEmpty() && basis == seenCatalogue && !planner.awaitsReplicas();
+        isCurrent
+            && move.isEmpty()
+            && basis == seenCatalogue
+            && !wasRestricted
+            && !planner.awaitsReplicas();
     rest = isAtRest ? inputs : null;
     move.filter(_ -> cluster.status().engine().leads())
         .ifPresentOrElse(this::submit, () -> isRoundOpen = false);

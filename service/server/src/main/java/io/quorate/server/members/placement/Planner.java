@@ -132,6 +132,9 @@ public final class Planner {
     if (move.isPresent()) {
       return brake.isPresent() ? new Wait(given, brake.get()) : move.get();
     }
+    if (given.isHeld()) {
+      return new Wait(given, Obstacle.DAMAGE);
+    }
     return obstacleWithoutMove(group)
         .<NextStep>map(obstacle -> new Wait(given, obstacle))
         .orElseGet(NextStep.Rest::new);
@@ -192,10 +195,7 @@ public final class Planner {
   boolean awaitsReplicas() {
     return groups.stream()
         .flatMap(group -> obstacleWithoutMove(group).stream())
-        .anyMatch(obstacle ->
-            obstacle == Obstacle.MOVE
-                || obstacle == Obstacle.DAMAGE
-                || obstacle == Obstacle.MAJORITY_AT_RISK);
+        .anyMatch(obstacle -> obstacle == Obstacle.MOVE || obstacle == Obstacle.MAJORITY_AT_RISK);
   }
 
   /// The steps of the cluster's own groups and of each tenant refer to these.
@@ -212,7 +212,7 @@ public final class Planner {
     SortedSet<NodeId> present = group.members();
     int wanted = group.placement().replicas();
     if (group.placement().isMoving()) {
-      return Optional.of(group.isHeld() ? Obstacle.DAMAGE : Obstacle.MOVE);
+      return Optional.of(Obstacle.MOVE);
     } else if (present.size() == wanted
         && present.stream().noneMatch(id -> member(id).needsReplacement())) {
       return Optional.empty();
@@ -321,8 +321,10 @@ public final class Planner {
       targets = Optional.of(new TreeSet<>());
     } else if (present.isEmpty() || present.size() > wanted) {
       targets =
-          Optional.of(bestVoters(group, wanted))
+          Stream.of(Standing.DOWN, Standing.WORKING)
+              .map(enough -> bestVoters(group, wanted, enough))
               .filter(group::canShrinkTo)
+              .findFirst()
               .map(kept -> filledUp(kept, wanted));
     } else {
       targets = bestReceiver(present, present).map(added -> with(present, added));
@@ -383,12 +385,14 @@ public final class Planner {
     return candidates(holders).filter(id -> member(id).canReceive()).min(preferenceBeside(staying));
   }
 
-  private SortedSet<NodeId> bestVoters(GroupView group, int count) {
+  /// @param enough this standing matters more than zones
+  private SortedSet<NodeId> bestVoters(GroupView group, int count, Standing enough) {
     SortedSet<NodeId> kept = listed(group.voters());
     Comparator<NodeId> preference =
         Comparator.comparing((NodeId id) ->
                 member(id).answers() ? MemberFacts.Contact.ANSWERS : member(id).contact())
             .thenComparing(id -> member(id).isDraining())
+            .thenComparing(id -> !group.standing(id).isAtLeast(enough))
             .thenComparingLong(id -> zoneNeighbours(id, kept))
             .thenComparing(group::standing)
             .thenComparingDouble(this::load)

@@ -26,7 +26,30 @@ public final class TestViews {
 
   public static MemberFacts member(NodeId id, String zone, Contact contact, boolean isDraining) {
     return new MemberFacts(
-        id, "n" + id.value(), zone, false, isDraining, contact, true, MemberHealth.NONE);
+        id,
+        "n" + id.value(),
+        zone,
+        false,
+        isDraining,
+        false,
+        contact,
+        true,
+        MemberHealth.NONE,
+        true);
+  }
+
+  public static MemberFacts reporting(MemberFacts member, MemberHealth health) {
+    return new MemberFacts(
+        member.id(),
+        member.name(),
+        member.zone(),
+        false,
+        member.isDraining(),
+        false,
+        member.contact(),
+        true,
+        health,
+        health.canWrite());
   }
 
   public static KeyspaceEntry tenant(String name, long group, Placement placement) {
@@ -91,7 +114,7 @@ public final class TestViews {
       PlacementSettings settings,
       int ownVoters) {
     return new ClusterView(
-        members.getFirst().id(),
+        members.getLast().id(),
         Instant.EPOCH,
         members,
         groups,

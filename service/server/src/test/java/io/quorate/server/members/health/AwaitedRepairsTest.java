@@ -44,7 +44,7 @@ class AwaitedRepairsTest {
           AuthState.INITIAL,
           Catalogue.INITIAL.with(TestViews.tenant("blue", 1000, Placement.of(3, ids(1, 2, 6)))));
   private List<NodeId> ownVoters = List.copyOf(ids(1, 2, 3, 4, 5));
-  private AwaitedRepairs repairs = new AwaitedRepairs(state, _ -> ownVoters, true, 0);
+  private AwaitedRepairs repairs = new AwaitedRepairs(state, _ -> ownVoters, true);
   private UnaryOperator<MemberFacts> trouble = member -> member;
   private long now;
 
@@ -54,7 +54,7 @@ class AwaitedRepairsTest {
 
   @Test
   void a_slow_repair_at_another_member_is_awaited_until_it_ends() {
-    assertThat(after(HOUR)).contains("keyspace blue");
+    assertThat(after(Duration.ofMinutes(4))).contains("keyspace blue");
     apply(new KeyspaceCommand.Move(1000, 0, ids(1, 2, 3)));
     assertThat(after(HOUR)).contains("a move is under way");
     apply(new KeyspaceCommand.Settle(1000, 1, 9));
@@ -81,10 +81,12 @@ class AwaitedRepairsTest {
     silence(ids(1));
     assertThat(after(Duration.ofSeconds(10))).contains("no majority");
     silence(ids());
-    assertThat(after(HOUR)).contains("a move is under way");
+    assertThat(after(Duration.ofMinutes(1))).contains("a move is due");
     silence(ids(1));
     assertThat(after(Duration.ofSeconds(10))).contains("no majority");
     assertThat(after(Duration.ofSeconds(10))).isEmpty();
+    silence(ids());
+    assertThat(after(Duration.ZERO)).as("it can be repaired again").isNotEmpty();
   }
 
   @Test
@@ -94,19 +96,34 @@ class AwaitedRepairsTest {
   }
 
   @Test
-  void only_a_restarted_member_leaves_the_wait_to_one_that_has_waited_longer() {
-    var waiting = new MemberHealth(List.of(), List.of(), List.of(), HOUR);
-    trouble =
-        member ->
-            member.id().value() == 4
-                ? new MemberFacts(
-                    member.id(), "n4", "", false, false, Contact.ANSWERS, true, waiting)
-                : member;
-    assertThat(after(HOUR.multipliedBy(2))).as("it has started empty").isNotEmpty();
-    repairs = new AwaitedRepairs(state, _ -> ownVoters, false, 0);
-    assertThat(after(Duration.ZERO)).as("it has waited longer").isNotEmpty();
-    repairs = new AwaitedRepairs(state, _ -> ownVoters, false, now);
+  void only_a_restarted_member_leaves_the_wait_to_a_majority() {
+    var waiting =
+        new MemberHealth(List.of(), List.of(), List.of(), MemberHealth.RepairWait.RESTARTED);
+    trouble = member -> TestViews.reporting(member, waiting);
+    assertThat(after(Duration.ZERO)).as("it has started empty").isNotEmpty();
+    repairs = new AwaitedRepairs(state, _ -> ownVoters, false);
     assertThat(after(Duration.ZERO)).isEmpty();
+    trouble = member -> member.id().value() > 2 ? TestViews.reporting(member, waiting) : member;
+    assertThat(after(Duration.ZERO)).as("only two wait before it").isNotEmpty();
+  }
+
+  @Test
+  void a_move_that_never_begins_is_given_up_by_its_own_clock() {
+    trouble = MemberFacts::refusingReplicas;
+    assertThat(after(Duration.ofMinutes(9))).isNotEmpty();
+    silence(ids());
+    assertThat(after(Duration.ofMinutes(4))).contains("has not begun");
+    assertThat(after(Duration.ofMinutes(1))).isEmpty();
+  }
+
+  @Test
+  void the_replica_of_a_draining_member_counts_only_while_that_answers() {
+    apply(new KeyspaceCommand.Move(1000, 0, ids(1, 2, 3)));
+    apply(new KeyspaceCommand.Settle(1000, 1, 9));
+    apply(new PlacementCommand.SetDraining(new NodeId(3), true));
+    assertThat(after(Duration.ZERO)).isEmpty();
+    silence(ids(3));
+    assertThat(after(Duration.ZERO)).contains("keyspace blue");
   }
 
   @Test

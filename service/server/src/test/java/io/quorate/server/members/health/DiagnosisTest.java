@@ -114,17 +114,12 @@ class DiagnosisTest {
 
   private List<MemberFacts> members() {
     MemberHealth ofN2 =
-        new MemberHealth(List.of(shopAtN2), conditionsOfN2, certificatesOfN2, Duration.ZERO);
+        new MemberHealth(
+            List.of(shopAtN2), conditionsOfN2, certificatesOfN2, MemberHealth.RepairWait.NONE);
     return ALL.stream()
         .map(id ->
-            new MemberFacts(
-                id,
-                "n" + id.value(),
-                zones.getOrDefault(id, ""),
-                false,
-                id.equals(draining),
-                contact(id),
-                true,
+            TestViews.reporting(
+                TestViews.member(id, zones.getOrDefault(id, ""), contact(id), id.equals(draining)),
                 id.equals(N2) ? ofN2 : MemberHealth.NONE))
         .toList();
   }
@@ -354,7 +349,7 @@ class DiagnosisTest {
                 replica(SHOP, true, Duration.ofSeconds(2), Duration.ofMillis(3), List.of(N3), 4)),
             List.of(Condition.of(Kind.HELD, SHOP, "a sentence; a remedy")),
             List.of(new Certificate("a certificate", Instant.EPOCH, NOW)),
-            Duration.ofSeconds(5));
+            MemberHealth.RepairWait.RESTARTED);
     assertThat(MemberHealth.decode(health.encode())).isEqualTo(health);
   }
 }

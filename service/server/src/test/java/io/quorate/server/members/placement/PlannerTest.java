@@ -12,6 +12,7 @@ import io.quorate.server.cluster.PlacementSettings;
 import io.quorate.server.members.facts.GroupView;
 import io.quorate.server.members.facts.MemberFacts;
 import io.quorate.server.members.facts.MemberFacts.Contact;
+import io.quorate.server.members.facts.MemberHealth;
 import io.quorate.server.members.facts.OwnVoters;
 import io.quorate.server.members.facts.TestViews;
 import io.quorate.server.members.placement.NextStep.Move;
@@ -41,6 +42,7 @@ class PlannerTest {
 
   private final SortedMap<NodeId, MemberFacts> members = new TreeMap<>();
   private final SortedMap<Long, GroupState> groups = new TreeMap<>();
+  private Set<NodeId> behind = Set.of();
 
   @Test
   void new_members_get_their_share_with_the_fewest_moves() {
@@ -225,6 +227,29 @@ class PlannerTest {
   private Optional<Obstacle> obstacle(int movesMax) {
     Planner planner = planner(movesMax);
     return planner.obstacleTo(planner.groups().get(1));
+  }
+
+  @Test
+  void only_force_leaves_a_group_to_a_voter_that_is_behind() {
+    addMembers("", "", "");
+    addGroup(3, 1, ids(1, 2, 3));
+    behind = ids(2);
+    set(3, Contact.ANSWERS, true);
+    assertThat(obstacle(1)).contains(Obstacle.MAJORITY_AT_RISK);
+    NodeId leaving = new NodeId(3);
+    members.put(
+        leaving,
+        new MemberFacts(
+            leaving, "n3", "", false, true, true, Contact.ANSWERS, true, MemberHealth.NONE, true));
+    assertThat(nextTargets(1)).contains(ids(1, 2));
+  }
+
+  @Test
+  void a_group_that_shrinks_keeps_a_working_majority_rather_than_its_zones() {
+    addMembers("a", "a", "b");
+    addGroup(2, 1, ids(1, 2, 3));
+    behind = ids(3);
+    assertThat(nextTargets(1)).contains(ids(1, 2));
   }
 
   @Test
@@ -444,7 +469,7 @@ class PlannerTest {
                   new Configuration(group.voters(), List.of(), List.of()),
                   settings,
                   facts,
-                  Set.of())
+                  behind)
               .planned(group.placement(), group.weight()));
     }
     return new Planner(TestViews.cluster(facts, views, settings, OwnVoters.ALL));
