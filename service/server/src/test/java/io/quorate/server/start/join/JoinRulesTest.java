@@ -64,7 +64,7 @@ class JoinRulesTest {
     "n6, https://n6:1, false, admitted",
     "n9, https://n9:1, false, quorate member add n9 --peer-urls=https://n9:1",
     "n9, http://n9:1, true, needs https",
-    "n2, https://n2:1, false, quorate rejoin 2",
+    "n2, https://n2:1, false, quorate rejoin n2",
     "n2, https://n9:1, true, member n2 is at https://n2:1",
     "n9, https://n2:1, true, member n2 is at https://n2:1",
     "n4, https://n9:1, true, has removed",
