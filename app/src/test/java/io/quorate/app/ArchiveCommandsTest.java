@@ -272,10 +272,8 @@ class ArchiveCommandsTest {
     } finally {
       writer.close();
     }
-    assertThat(
-            server.ask(
-                1, "keyspace restore look %s --from zookeeper --at latest".formatted(ARCHIVE)))
-        .contains("quorate archive extract");
+    server.ask(0, "keyspace restore look %s --from zookeeper --at %s".formatted(ARCHIVE, before));
+    assertThat(server.keys("look")).contains("lock");
 
     server.run(0, "archive extract %s @all.db --at %s".formatted(ARCHIVE, before));
     server.restart(

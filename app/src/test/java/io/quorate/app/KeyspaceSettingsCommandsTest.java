@@ -78,7 +78,7 @@ class KeyspaceSettingsCommandsTest {
       expect(0, "put k later --keyspace a");
       assertThat(expect(1, "keyspace restore a " + file)).contains("--replace");
       assertThat(expect(1, "keyspace restore b " + file)).contains("--from");
-      assertThat(expect(1, "keyspace restore default " + file)).contains("quorate restore");
+      assertThat(expect(1, "keyspace restore default " + file)).contains("--replace");
       assertThat(expect(0, "keyspace restore a --replace " + file)).contains("Keys: 1");
       expect(0, "keyspace restore b --from a " + file);
     }
@@ -115,8 +115,7 @@ class KeyspaceSettingsCommandsTest {
       assertThat(expect(1, "keyspace update a --retention 1ns")).contains("at least 1000");
       assertThat(expect(1, "keyspace update a --replicas 3")).contains("the cluster has 1");
       assertThat(expect(1, "keyspace update b --replicas 1")).contains("does not exist");
-      assertThat(expect(1, "keyspace update default --quota-bytes 9"))
-          .contains("--quota-backend-bytes");
+      assertThat(expect(1, "keyspace update default --replicas 1")).contains("on every member");
       assertThat(expect(1, "keyspace create zookeeper --replicas 1")).contains("on every member");
     }
   }

@@ -158,8 +158,7 @@ public final class QuorumRecovery implements AutoCloseable {
     SortedMap<Long, GroupExtent> stored = node.groups();
     stored.values().removeIf(extent -> extent.members().equals(Configuration.UNKNOWN));
     return Stream.concat(
-            state.catalogue().entries().stream()
-                .filter(entry -> entry.isDefault() && !entry.isInitial()),
+            state.catalogue().entries().stream().filter(KeyspaceEntry::isRestoredDefault),
             placed().stream())
         .filter(entry -> !entry.placement().isHeldBy(self()) || !stored.containsKey(entry.group()))
         .toList();
@@ -328,7 +327,6 @@ public final class QuorumRecovery implements AutoCloseable {
   public List<Interrupted> transactions() throws IOException {
     transactions = new InterruptedTransactions();
     SortedMap<Long, String> keyspaces = new TreeMap<>();
-
     state.catalogue().entries().forEach(entry -> keyspaces.put(entry.group(), entry.name()));
     keyspaces.keySet().retainAll(node.groups().keySet());
     elsewhere().forEach(entry -> keyspaces.remove(entry.group()));

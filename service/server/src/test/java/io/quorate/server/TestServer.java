@@ -174,7 +174,7 @@ public final class TestServer implements AutoCloseable {
     return age().revision() + writes;
   }
 
-  int port() {
+  public int port() {
     return port;
   }
 

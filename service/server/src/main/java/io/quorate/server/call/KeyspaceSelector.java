@@ -30,6 +30,10 @@ public final class KeyspaceSelector {
   /// Means that the request does not name a group. No group has this number.
   private static final long ANY_GROUP = 0;
 
+  private static final Status INCOMPLETE =
+      Status.UNAVAILABLE.withDescription(
+          "quorate: this member still receives the restored keyspace; try again, or use another member");
+
   /// Executes a request with the service of one keyspace.
   public interface InKeyspace<S, Q, A> {
     void handle(S service, Q request, UnaryCall<Q, A> call);
@@ -47,7 +51,7 @@ public final class KeyspaceSelector {
     this.sessionIds = sessionIds;
   }
 
-  /// The keyspace of calls without a name; empty while it is being restored.
+  /// The keyspace of calls without a name; see [Keyspaces#findDefault].
   public Optional<Keyspace> defaultKeyspace() {
     return keyspaces.findDefault();
   }
@@ -62,6 +66,22 @@ public final class KeyspaceSelector {
   /// A handler that gets the selected keyspace.
   public <Q, A> Handler<Q, A> atReplica(InKeyspace<Keyspace, Q, A> handler) {
     return atReplica((keyspace, _) -> keyspace, handler);
+  }
+
+  /// As [#atReplica(InKeyspace)], for the status of a replica. That of the default keyspace is the
+  /// status of the member, which operators also need during a restore.
+  public <Q, A> Handler<Q, A> forStatus(InKeyspace<Keyspace, Q, A> handler) {
+    return new Handler.Unary<>(
+        (request, call) -> {
+          Consumer<Keyspace> execution = keyspace -> handler.handle(keyspace, request, call);
+          keyspaces
+              .findDefault()
+              .filter(found -> !found.isOpen() && found.entry().name().equals(call.keyspace()))
+              .ifPresentOrElse(
+                  execution,
+                  () -> new Search(call.scope().group(ANY_GROUP), call, execution).begin());
+        },
+        EnumSet.of(Handler.Trait.AT_REPLICA));
   }
 
   /// A handler that gets an object for one call in the selected keyspace.
@@ -181,12 +201,13 @@ public final class KeyspaceSelector {
   public <Q> Requests<Q> currentStream(
       StreamCall<Q, ?> client, Function<Keyspace, Requests<Q>> call) {
     StreamGroup group = client.head().stream();
-    boolean isCertain =
-        Catalogue.INITIAL.byName().containsKey(client.keyspace()) || group.known() != ANY_GROUP;
+    boolean isPermanent = isPermanent(client.keyspace());
+    // Another history tells a watcher of a restore, as a compaction after which it can go on.
+    boolean followsRestore = isPermanent && group.knownHistory().orElse(0) != 0;
     return stream(
         client,
-        group.known(),
-        isCertain,
+        followsRestore ? ANY_GROUP : group.known(),
+        isPermanent || group.known() != ANY_GROUP,
         keyspace -> {
           group.serving().accept(keyspace.entry().group());
           if (group.knownHistory().isEmpty()) {
@@ -234,6 +255,11 @@ public final class KeyspaceSelector {
     return requests;
   }
 
+  /// Whether a keyspace cannot be dropped.
+  private static boolean isPermanent(String name) {
+    return Catalogue.INITIAL.byName().containsKey(name);
+  }
+
   private Optional<Keyspace> find(String name, long group) {
     return keyspaces
         .find(name)
@@ -250,10 +276,11 @@ public final class KeyspaceSelector {
       return Errors.withoutEffect(
           keyspaces.findPlaced(name).filter(KeyspaceEntry::isRestoring).isPresent()
               ? restoring(name)
-              : Errors.NOT_SERVED_HERE);
+              : isPermanent(name) ? INCOMPLETE : Errors.NOT_SERVED_HERE);
     }
     return switch (refreshed) {
-      case Outcome.Done<?> _ when group == ANY_GROUP -> unknown(name);
+      case Outcome.Done<?> _ when group == ANY_GROUP ->
+          isPermanent(name) ? Errors.withoutEffect(INCOMPLETE) : unknown(name);
       case Outcome.Done<?> _ ->
           Status.NOT_FOUND.withDescription(
               "quorate: keyspace '%s' with group %s was dropped"
@@ -273,8 +300,6 @@ public final class KeyspaceSelector {
   public static Status restoring(String name) {
     return Status.UNAVAILABLE.withDescription(
         "quorate: keyspace '%s' is closed until 'quorate keyspace restore' has filled it; if that is not running, run it%s"
-            .formatted(
-                name,
-                Catalogue.INITIAL.byName().containsKey(name) ? "" : ", or drop the keyspace"));
+            .formatted(name, isPermanent(name) ? "" : ", or drop the keyspace"));
   }
 }

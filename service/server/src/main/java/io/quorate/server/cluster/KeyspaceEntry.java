@@ -115,6 +115,11 @@ public record KeyspaceEntry(
     return name.equals(DEFAULT);
   }
 
+  /// Whether this is the default keyspace, and a restore has given it this group.
+  public boolean isRestoredDefault() {
+    return isDefault() && !isInitial();
+  }
+
   /// Whether ZooKeeper's port serves this keyspace. Other znodes are copies to look at.
   public boolean servesZooKeeper() {
     return kind == Kind.ZNODES && policy() == Policy.CLUSTER;

@@ -110,10 +110,10 @@ public record TaggedSettings(UpdateKeyspaceRequest fields) {
   }
 
   public void writeTo(Encoder out) {
-    out.bytes(Bytes.wrap(fields.toByteArray()));
+    out.u32(fields.getSerializedSize()).raw(Bytes.wrap(fields.toByteArray()));
   }
 
   public static TaggedSettings read(Decoder<IOException> in) throws IOException {
-    return new TaggedSettings(UpdateKeyspaceRequest.parseFrom(in.bytes().toArray()));
+    return new TaggedSettings(UpdateKeyspaceRequest.parseFrom(in.raw(in.u32()).toArray()));
   }
 }

@@ -98,7 +98,7 @@ final class MaintenanceService {
             _ -> Repeat.ALWAYS,
             Audit.never(),
             List.of("maintenance/status"),
-            Handler.with(selector.atReplica(this::status), Trait.AT_LEARNERS, Trait.LOCAL_LOGIN)),
+            Handler.with(selector.forStatus(this::status), Trait.AT_LEARNERS, Trait.LOCAL_LOGIN)),
         new ApiMethod<>(
             MaintenanceGrpc.getHashMethod(),
             Reach.KEYSPACE,
@@ -188,6 +188,10 @@ final class MaintenanceService {
             .setDowngradeInfo(DowngradeInfo.getDefaultInstance());
     if (status.engine().leader().isEmpty()) {
       builder.addErrors("etcdserver: no leader");
+    }
+    if (keyspace.entry().isRestoring()) {
+      builder.addErrors(
+          String.valueOf(KeyspaceSelector.restoring(keyspace.entry().name()).getDescription()));
     }
     for (Alarm alarm : alarms.of(keyspace)) {
       builder.addErrors(

@@ -101,13 +101,21 @@ public final class KeyspaceRoutes {
     return new Keyspaces() {
       @Override
       public Optional<Keyspace> find(String name) {
-        return served(name).filter(replica -> !replica.entry().isRestoring());
+        return served(name).filter(Keyspace::isOpen);
+      }
+
+      @Override
+      public Optional<Keyspace> findDefault() {
+        return all.findDefault();
       }
 
       @Override
       public Optional<KeyspaceEntry> findPlaced(String name) {
         return Optional.ofNullable(catalogue().byName().get(name))
-            .filter(entry -> isPlaced(entry) || entry.isRestoring());
+            .filter(entry ->
+                isPlaced(entry)
+                    || entry.isRestoring()
+                    || (entry.isDefault() && find(name).isEmpty()));
       }
 
       @Override
@@ -129,7 +137,6 @@ public final class KeyspaceRoutes {
 
   /// Whether every member serves the keyspace.
   boolean isEverywhere(String name) {
-
     KeyspaceEntry entry = catalogue().byName().get(name);
     return entry != null && !isPlaced(entry);
   }

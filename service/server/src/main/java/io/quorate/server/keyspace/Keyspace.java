@@ -65,6 +65,9 @@ public final class Keyspace {
   /// When a leader was last known. Before the first one, when this node began to host the keyspace.
   private volatile long leaderKnownAt;
 
+  /// The revision at which this replica has all restored keys; 0 if it need not wait for them.
+  private volatile long completeAt;
+
   private Keyspace(
       KeyspaceEntry entry,
       long clusterId,
@@ -78,6 +81,7 @@ public final class Keyspace {
       Executor nodeThread) {
     this.version = version;
     this.entry = entry;
+    this.completeAt = entry.isRestoredDefault() ? Long.MAX_VALUE : 0;
     this.clusterId = clusterId;
     this.keys = keys;
     this.visits = visits;
@@ -226,6 +230,19 @@ public final class Keyspace {
   public void releaseMoved() {
     changes().end(ChangeFeed.MOVED);
     release();
+  }
+
+  /// Whether clients may use this replica. A member can learn of the end of a restore before it has
+  /// the keys, and a serializable read would then show a state that never existed.
+  public boolean isOpen() {
+    return completeAt == 0 ? !entry.isRestoring() : changes().revision() >= completeAt;
+  }
+
+  /// Sets the [floor][KvGroup#floor] of a keyspace that is not being restored. A restore ends at or
+  /// above it. Other keyspaces than the default one may have been created empty below it.
+  public void setFloor(long revision) {
+    keys.floor().set(revision);
+    completeAt = entry.isRestoredDefault() ? revision : 0;
   }
 
   /// What may activate alarms. Called on the node's thread.

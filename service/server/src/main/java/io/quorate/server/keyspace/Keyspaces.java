@@ -17,7 +17,8 @@ public interface Keyspaces {
   /// Finds a hosted keyspace by name.
   Optional<Keyspace> find(String name);
 
-  /// Empty after a start until the catalogue has caught up with a restore of the default keyspace.
+  /// The default keyspace, even if it is closed to clients. Empty after a start until the catalogue
+  /// has caught up with its restore.
   default Optional<Keyspace> findDefault() {
     return find(KeyspaceEntry.DEFAULT);
   }

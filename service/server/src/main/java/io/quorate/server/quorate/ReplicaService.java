@@ -16,7 +16,6 @@ import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.server.auth.Access.General;
 import io.quorate.server.call.ApiMethod;
 import io.quorate.server.call.Audit;
-import io.quorate.server.call.CallHead;
 import io.quorate.server.call.Effect;
 import io.quorate.server.call.Handler;
 import io.quorate.server.call.Handler.Trait;
@@ -33,7 +32,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -66,8 +64,9 @@ public final class ReplicaService {
       Supplier<GroupHealthSummary> groups,
       LongSupplier diskBytes,
       Executor threads) {
-    BiFunction<Keyspace, CallHead, ReplicaService> of =
-        (keyspace, _) -> new ReplicaService(keyspace, settings, groups, diskBytes, threads);
+    KeyspaceSelector.InKeyspace<Keyspace, DescribeRequest, DescribeResponse> describe =
+        (keyspace, _, call) ->
+            new ReplicaService(keyspace, settings, groups, diskBytes, threads).describe(call);
     return List.of(
         new ApiMethod<>(
             ReplicaGrpc.getDescribeMethod(),
@@ -77,13 +76,10 @@ public final class ReplicaService {
             _ -> Repeat.ALWAYS,
             Audit.never(),
             List.of(),
-            Handler.with(
-                selector.atReplica(of, ReplicaService::describe),
-                Trait.AT_LEARNERS,
-                Trait.LOCAL_LOGIN)));
+            Handler.with(selector.forStatus(describe), Trait.AT_LEARNERS, Trait.LOCAL_LOGIN)));
   }
 
-  private void describe(DescribeRequest request, UnaryCall<?, DescribeResponse> reply) {
+  private void describe(UnaryCall<?, DescribeResponse> reply) {
     boolean isConfined = reply.scope().isConfined();
     keyspace
         .requests()

@@ -52,7 +52,6 @@ final class FinalRestore implements AutoCloseable {
       return 0; // only members that have left had intact copies
     }
     try (FinalRestore check = new FinalRestore(cluster)) {
-
       for (KeyspaceEntry entry :
           check.leader(SimulatedServer.CLUSTER_GROUP).core().clusterState().catalogue().entries()) {
         if (!entry.isRestoring()) {

@@ -42,6 +42,9 @@ public final class ServerDefectRun implements DefectSimulation {
   /// The same for [OldStartsTest#writeAndRestore].
   private static final String BACKUP = "backup";
 
+  /// The same for [RandomRestores].
+  private static final String RESTORES = "restores";
+
   /// The same for [LateFounder].
   private static final String LATE_FOUNDER = "late-founder";
 
@@ -99,6 +102,9 @@ public final class ServerDefectRun implements DefectSimulation {
     }
     if (name.equals(BACKUP)) {
       return seed -> brokenRule(() -> OldStartsTest.writeAndRestore(seed, engine));
+    }
+    if (name.equals(RESTORES)) {
+      return seed -> brokenRule(() -> RandomRestores.simulate(seed, engine));
     }
     if (name.equals(LATE_FOUNDER)) {
       return seed -> brokenRule(() -> LateFounder.simulate(seed, engine, seed % 2 == 0));

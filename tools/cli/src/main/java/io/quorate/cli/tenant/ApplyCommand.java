@@ -30,8 +30,8 @@ import picocli.CommandLine.Parameters;
       "      user: green-apiserver    # by default the name",
       "      quotaBytes: 500Mi",
       "",
-      "Further keys are engine, replicas, retention, requestsPerSecond and bytesPerSecond; see"
-          + " 'quorate keyspace create'. An omitted setting keeps its value. Without 'replicas',"
+      "Each option of a keyspace in 'quorate keyspace create' is a key, such as engine or"
+          + " requestsPerSecond. An omitted setting keeps its value. Without 'replicas',"
           + " however, 1, 2 and 'all' become 3 once the cluster has three members.",
       ""
     },

@@ -3,6 +3,7 @@ package io.quorate.server.keyspace.hosting;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.ReplicaStatus;
+import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.request.KeyspaceRequests;
 import io.quorate.server.keyspace.status.ReplicaMetrics;
@@ -40,7 +41,7 @@ public record DefaultKeyspace(Keyspaces keyspaces, Group<?, ?> cluster, Duration
   /// Tries to read. A serializable probe passes during a restore, since it may decide on a restart.
   public void probe(Consistency consistency, Consumer<Optional<String>> failure) {
     if (consistency.equals(Consistency.SERIALIZABLE)
-        || keyspaces.findDefault().filter(found -> !found.entry().isRestoring()).isPresent()) {
+        || keyspaces.findDefault().filter(Keyspace::isOpen).isPresent()) {
       KeyspaceRequests.probe(group(), consistency, failure);
     } else {
       failure.accept(Optional.of("keyspace default is being restored"));

@@ -95,9 +95,8 @@ public final class KeyspaceChanges {
       EngineName engine,
       TaggedSettings settings,
       Consumer<Outcome<KeyspaceAnswer>> reply) {
-    if (Catalogue.INITIAL
-        .byName()
-        .containsKey(name)) { // members of release 0.6 would not refuse it
+    // Members of release 0.6 would not refuse the command.
+    if (Catalogue.INITIAL.byName().containsKey(name)) {
       reply.accept(new Outcome.Done<>(KeyspaceAnswer.Refusal.EXISTS, 0));
       return;
     }

@@ -97,7 +97,7 @@ public final class TimelineKeeper implements KeyspaceDuty {
     } else if (keyspace.entry().isRestoring()) {
       keyspace.keys().floor().set(0);
     } else {
-      keyspace.keys().floor().set(state.usedRevisions().floorOf(keyspace.entry().name()));
+      keyspace.setFloor(state.usedRevisions().floorOf(keyspace.entry().name()));
     }
     if (!keyspace.keys().floor().isReached() || isPending(keyspace)) {
       keyspace.requestVisit();
