@@ -26,7 +26,7 @@ public record AuthState(
     SortedMap<String, Role> roles,
     Bytes secret) {
   /// The user who must exist before users can be enabled, and the role that may do everything.
-  public static final String ROOT = "root";
+  public static final String ROOT = Role.ROOT;
 
   public static final AuthState INITIAL =
       new AuthState(false, 1, new TreeMap<>(), new TreeMap<>(), Bytes.EMPTY);

@@ -6,6 +6,9 @@ import java.util.TreeMap;
 
 /// The permissions of a role.
 public record Role(SortedMap<KeyRange, Permission> permissions) {
+  /// The name of the role that has all permissions.
+  public static final String ROOT = "root";
+
   public static final Role EMPTY = new Role(new TreeMap<>());
 
   public Role {

@@ -1,6 +1,5 @@
 package io.quorate.server.cluster.user;
 
-import io.quorate.server.cluster.AuthState;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -9,7 +8,7 @@ import java.util.TreeSet;
 /// A user.
 ///
 /// @param passwordHash made by bcrypt; empty for a user who only logs in with a client certificate
-/// @param passwordRevision the [AuthState#revision] in which the password was set. Tokens of
+/// @param passwordRevision the revision of users and roles in which the password was set. Tokens of
 ///   earlier passwords, and of a deleted user with the same name, have another one
 /// @param roles names of the user's roles
 /// @param binding if present, it replaces the permissions of the roles
@@ -24,7 +23,7 @@ public record User(
 
   /// A user with this role may do everything.
   public boolean isRoot() {
-    return roles.contains(AuthState.ROOT);
+    return roles.contains(Role.ROOT);
   }
 
   public User withPassword(Optional<String> hash, long revision) {
