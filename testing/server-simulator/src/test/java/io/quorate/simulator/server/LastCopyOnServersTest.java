@@ -62,7 +62,7 @@ class LastCopyOnServersTest {
     assertThat(damages())
         .anyMatch(text ->
             text.contains("keyspace orders keeps its copy on n3")
-                && text.contains("'quorate member remove --force 3'"));
+                && text.contains("'quorate member remove --force n3'"));
 
     var _ = forceRemoval(3);
 

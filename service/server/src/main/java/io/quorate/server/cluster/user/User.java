@@ -8,7 +8,7 @@ import java.util.TreeSet;
 /// A user.
 ///
 /// @param passwordHash made by bcrypt; empty for a user who only logs in with a client certificate
-/// @param passwordRevision the revision of the users in which the password was set. Tokens of
+/// @param passwordRevision the revision of users and roles in which the password was set. Tokens of
 ///   earlier passwords, and of a deleted user with the same name, have another one
 /// @param roles names of the user's roles
 /// @param binding if present, it replaces the permissions of the roles
