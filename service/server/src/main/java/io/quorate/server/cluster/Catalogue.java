@@ -99,6 +99,11 @@ public final class Catalogue {
     return entries.subList(1, entries.size());
   }
 
+  /// The [#entries] that are not as in a new cluster.
+  List<KeyspaceEntry> changedEntries() {
+    return entries.getFirst().equals(FIRST_KEYSPACE) ? furtherEntries() : entries;
+  }
+
   /// The cluster state, the decision log, then the [#entries].
   public List<KeyspaceEntry> groups() {
     return List.copyOf(byGroup.values());

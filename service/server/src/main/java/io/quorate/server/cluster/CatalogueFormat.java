@@ -20,7 +20,7 @@ enum CatalogueFormat {
 
   /// The oldest format that can hold a catalogue.
   static CatalogueFormat of(Catalogue catalogue) {
-    List<KeyspaceEntry> stored = stored(catalogue);
+    List<KeyspaceEntry> stored = catalogue.changedEntries();
     if (stored.stream()
         .anyMatch(each -> KeyspaceEntry.needsTags(each.name(), each.kind(), each.settings()))) {
       return TAGGED;
@@ -28,14 +28,8 @@ enum CatalogueFormat {
     return stored.stream().anyMatch(KeyspaceEntry::hasLimitsOrPlacement) ? PLACED : PLAIN;
   }
 
-  private static List<KeyspaceEntry> stored(Catalogue catalogue) {
-    return catalogue.entries().getFirst().equals(Catalogue.FIRST_KEYSPACE)
-        ? catalogue.furtherEntries()
-        : catalogue.entries();
-  }
-
   void write(Catalogue catalogue, Encoder out) {
-    List<KeyspaceEntry> stored = stored(catalogue);
+    List<KeyspaceEntry> stored = catalogue.changedEntries();
     out.u64(catalogue.lastGroup()).u32(stored.size());
     for (KeyspaceEntry entry : stored) {
       out.text(entry.name()).u64(entry.group());

@@ -6,10 +6,13 @@ import io.quorate.api.keyspace.ContinueRestoreRequest;
 import io.quorate.backup.EtcdBackup;
 import io.quorate.backup.Origin;
 import io.quorate.bytes.Bytes;
+import io.quorate.client.EtcdException;
 import io.quorate.client.KeyspaceAdmin;
+import io.quorate.client.KeyspaceOptions;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.tree.Tree;
 import io.quorate.server.base.rpc.ResponseMapper;
+import io.quorate.server.cluster.Catalogue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -109,6 +112,9 @@ public final class KeyspaceUpload {
       }
       survey(backup);
       backup.doubt().ifPresent(warnings);
+      if (marker.isPresent()) {
+        requireZnodeSupport();
+      }
       BeginRestoreResponse begun =
           cluster.beginRestore(
               BeginRestoreRequest.newBuilder()
@@ -119,11 +125,6 @@ public final class KeyspaceUpload {
                   .setBytes(lastVersions.values().stream().mapToLong(KeyVersion::footprint).sum())
                   .build());
       part.setGroup(begun.getGroup());
-      if (marker.isPresent() && !begun.getZnodes()) {
-        throw new IOException(
-            "znodes need cluster version 0.7, and keyspace %s stays closed: drop it, or finish the upgrade and restore it again"
-                .formatted(part.getName()));
-      }
       mayRepeatRevisions = !begun.hasMinRevision();
       leaseSeconds.forEach((id, seconds) -> {
         part.addLeasesBuilder().setId(id).setTtl(seconds);
@@ -153,6 +154,21 @@ public final class KeyspaceUpload {
           part.getRevision(),
           backup.mayBeBehind(),
           backup.origin());
+    }
+  }
+
+  /// A server of release 0.6 would replace the keyspace, and only then refuse the znodes. It also
+  /// refuses this request, which changes nothing.
+  private void requireZnodeSupport() throws IOException {
+    try {
+      var _ = cluster.update(Catalogue.FIRST_KEYSPACE.name(), KeyspaceOptions.NONE);
+    } catch (EtcdException e) {
+      if (!String.valueOf(e.getMessage()).contains("cannot be updated")) {
+        throw e;
+      }
+      throw new IOException(
+          "a restore of znodes needs cluster version 0.7; upgrade all members and remove --cluster-version. Nothing was changed",
+          e);
     }
   }
 

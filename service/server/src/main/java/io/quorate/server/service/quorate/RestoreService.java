@@ -143,9 +143,7 @@ public final class RestoreService {
   private void begun(
       BeginRestoreRequest request, KeyspaceEntry entry, Reply<BeginRestoreResponse> reply) {
     BeginRestoreResponse.Builder response =
-        BeginRestoreResponse.newBuilder()
-            .setGroup(entry.group())
-            .setZnodes(entry.kind() == KeyspaceEntry.Kind.ZNODES);
+        BeginRestoreResponse.newBuilder().setGroup(entry.group());
     if (!state.tracksRevisions()) {
       reply.answer(response.build());
     } else if (request.getReuseRevisions()) {
