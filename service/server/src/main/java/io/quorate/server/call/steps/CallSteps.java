@@ -4,7 +4,6 @@ import io.quorate.server.base.rpc.Errors;
 import io.quorate.server.call.Call;
 import io.quorate.server.call.Effect;
 import io.quorate.server.call.Handler;
-import io.quorate.server.call.OpenStreams;
 import io.quorate.server.call.Step;
 import io.quorate.server.call.UnaryCall;
 import io.quorate.server.call.activity.RecordedCall;
@@ -54,9 +53,9 @@ public record CallSteps(List<Step> ofClient, List<Step> internal, List<Step> ofF
 
   /// Refuses a call at once if its client requires a leader (`hasleader: true`), and none is known.
   ///
-  /// Streams are refused, and [end][OpenStreams#loseLeader], only when there has been no leader for
-  /// a while. etcd's clients reconnect a watcher as soon as its member fails, often during the
-  /// election, and give it up if that stream is refused.
+  /// Streams are refused, and [end][io.quorate.server.call.OpenStreams#loseLeader], only when there
+  /// has been no leader for a while. etcd's clients reconnect a watcher as soon as its member
+  /// fails, often during the election, and give it up if that stream is refused.
   static Step requireLeader(Predicate<String> knowsLeader, Predicate<String> knewLeader) {
     return call -> {
       if (call.head().requiresLeader()
