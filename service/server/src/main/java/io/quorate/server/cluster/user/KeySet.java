@@ -16,7 +16,7 @@ public final class KeySet {
 
   /// @param end exclusive
   private record Interval(Bytes start, Bytes end) {
-    public static Interval of(KeyRange range) {
+    static Interval of(KeyRange range) {
       if (range.end().isEmpty()) {
         return new Interval(range.key(), new Encoder().raw(range.key()).u8(0).toBytes());
       }
