@@ -40,7 +40,7 @@ public record CallSteps(List<Step> ofClient, List<Step> internal, List<Step> ofF
             new Boundary(area.users(), area::hasKeyspace)::check,
             RecordedCall.step(area.activity()),
             route,
-            call -> refuseAtLearner(call, area, isLearner),
+            call -> refuseAtLearner(call, isLearner),
             access::check,
             new AlarmGuard(alarms)::check,
             area.admission()::admit,
@@ -80,7 +80,7 @@ public record CallSteps(List<Step> ofClient, List<Step> internal, List<Step> ofF
   }
 
   /// As in etcd, a learner only executes requests that it can answer from its own state.
-  private static void refuseAtLearner(Call<?, ?> call, CallArea area, BooleanSupplier isLearner) {
+  private static void refuseAtLearner(Call<?, ?> call, BooleanSupplier isLearner) {
     boolean needsLeader =
         call instanceof UnaryCall<?, ?> unary && unary.work().effect() == Effect.READ;
     if (isLearner.getAsBoolean()
