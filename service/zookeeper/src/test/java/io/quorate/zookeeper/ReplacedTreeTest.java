@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.quorate.api.etcd.AuthGrpc;
+import io.quorate.api.etcd.AuthUserAddRequest;
 import io.quorate.api.keyspace.BeginRestoreRequest;
 import io.quorate.api.keyspace.ContinueRestoreRequest;
 import io.quorate.backup.EtcdBackup;
@@ -129,6 +131,20 @@ class ReplacedTreeTest {
     assertThatThrownBy(() -> restore("default", TREE)).hasMessageContaining("has znodes");
     assertThatThrownBy(() -> restore(TREE, "default")).hasMessageContaining("has ordinary keys");
     assertThat(before).containsExactly(entry("default"), entry(TREE));
+  }
+
+  @Test
+  void no_bound_user_gets_the_znodes() throws IOException {
+    admin.call(
+        AuthGrpc.getUserAddMethod(),
+        AuthUserAddRequest.newBuilder().setName("blue").setPassword("blue").build());
+    admin.createKeyspace("blue");
+    admin.keyspaceAdmin().bindUser("blue", "blue");
+    save();
+    assertThatThrownBy(() -> restore("blue", TREE)).hasMessageContaining("users bound to keyspace");
+    restore("look", TREE);
+    assertThatThrownBy(() -> admin.keyspaceAdmin().bindUser("blue", "look"))
+        .hasMessageContaining("copy of the znodes");
   }
 
   @Test

@@ -57,6 +57,9 @@ final class UpdateCommand extends SettingsCommand {
         && updated.info().getBytesInUse() > updated.info().getQuotaBytes()) {
       out.println("The keyspace exceeds its quota, and refuses puts: delete keys, then compact.");
     }
+    if (keyspace.equals("default") && optionsGiven().contains("--quota-bytes")) {
+      out.println("If the alarm NOSPACE is active, puts also need 'quorate alarm disarm'.");
+    }
     KeyspaceReport.print(List.of(updated), out);
   }
 }

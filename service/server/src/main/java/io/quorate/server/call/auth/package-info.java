@@ -1,5 +1,6 @@
-/// Users, roles and their permissions, as in etcd: the replicated [AuthState], the commands that
-/// change it, what a user may do with which keys, and how users log in ([Logins]).
+/// Users, roles and their permissions, as in etcd: the replicated
+/// [io.quorate.server.cluster.AuthState], the commands that change it, what a user may do with
+/// which keys, and how users log in ([Logins]).
 ///
 /// Nothing here knows gRPC services or keyspaces; `io.quorate.server.call.guard` asks before a
 /// request is executed.

@@ -16,6 +16,7 @@ import java.util.Optional;
 /// Thread-safe, where methods do not say otherwise.
 public final class KeyspaceSize {
   private final String name;
+  private final String remedy;
   private final KvGroup keys;
   private final Account resident;
   private final SpaceRefusals refusals;
@@ -25,6 +26,10 @@ public final class KeyspaceSize {
   /// @param resident shared by all keyspaces of the server
   public KeyspaceSize(KeyspaceEntry entry, KvGroup keys, Account resident) {
     this.name = entry.name();
+    this.remedy =
+        entry.kind() == KeyspaceEntry.Kind.ZNODES
+            ? "delete znodes with a ZooKeeper client, or raise the quota with 'quorate keyspace update'"
+            : "delete keys, then compact";
     this.quota = entry.quota();
     this.keys = keys;
     this.resident = resident;
@@ -118,8 +123,8 @@ public final class KeyspaceSize {
     long used = bytesInUse();
     return quota().isReached(used)
         ? Optional.of(
-            "keyspace %s takes %,d bytes of its quota of %,d; delete keys, then compact"
-                .formatted(name, used, quota().bytes()))
+            "keyspace %s takes %,d bytes of its quota of %,d; %s"
+                .formatted(name, used, quota().bytes(), remedy))
         : Optional.empty();
   }
 

@@ -11,6 +11,7 @@ import io.quorate.server.members.facts.GroupView;
 import io.quorate.server.members.facts.MemberFacts;
 import io.quorate.server.members.facts.MemberHealth.RepairWait;
 import io.quorate.server.members.facts.OwnVoters;
+import io.quorate.server.members.facts.Standing;
 import io.quorate.server.members.placement.NextStep;
 import io.quorate.server.members.placement.Obstacle;
 import io.quorate.server.members.placement.Planner;
@@ -46,8 +47,7 @@ final class AwaitedRepairs {
   private final Function<KeyspaceEntry, List<NodeId>> ownVoters;
   private final RepairWait own;
 
-  // By group: since when it has had no majority, and since when any obstacle that may be permanent.
-  private final Map<Long, Long> stoppedSinceNanos = new HashMap<>();
+  /// Since when each group has had an obstacle that may be permanent.
   private final Map<Long, Long> stuckSinceNanos = new HashMap<>();
 
   // As of the last review.
@@ -154,37 +154,33 @@ final class AwaitedRepairs {
               case NextStep.Rest _ -> Obstacle.MOVE; // it follows the cluster state
             };
         found.put(group.number(), obstacle);
-        if (isPermanent(group.number(), obstacle, nowNanos)) {
+        if (isPermanent(group, obstacle, nowNanos)) {
           inVain.add(group.number());
           warnOnce(group, obstacle);
         }
       }
     }
-    stoppedSinceNanos.keySet().retainAll(found.keySet());
+
     stuckSinceNanos.keySet().retainAll(found.keySet());
     obstacles = found;
     abandoned = inVain;
     isLeftToOthers = own == RepairWait.RESTARTED && doEnoughWait(view);
   }
 
-  /// A group without a majority has stopped anyway, so it gets only the time for an election.
-  private boolean isPermanent(long group, Obstacle obstacle, long nowNanos) {
+  /// A voter that is silent may return, and the repair then goes on. One that was removed cannot.
+  private boolean isPermanent(GroupView group, Obstacle obstacle, long nowNanos) {
+    if (obstacle == Obstacle.NO_MAJORITY && group.spare(group.voters(), Standing.UNHEARD) < 0) {
+      return true;
+    }
     Optional<Duration> patience = patience(obstacle);
-    long stopped = lasted(stoppedSinceNanos, group, obstacle == Obstacle.NO_MAJORITY, nowNanos);
-    if (obstacle == Obstacle.LATE_MOVE && obstacles.get(group) != obstacle) {
-      stuckSinceNanos.remove(group); // the former obstacle has just ended
+    boolean hasJustBecomeDue =
+        obstacle == Obstacle.LATE_MOVE && obstacles.get(group.number()) != obstacle;
+    if (patience.isEmpty() || hasJustBecomeDue) {
+      stuckSinceNanos.remove(group.number());
     }
-    long stuck = lasted(stuckSinceNanos, group, patience.isPresent(), nowNanos);
-    return stopped >= Readiness.LEADERLESS_NANOS_MAX
-        || patience.filter(limit -> stuck >= limit.toNanos()).isPresent();
-  }
-
-  private static long lasted(Map<Long, Long> sinceNanos, long group, boolean lasts, long nowNanos) {
-    if (!lasts) {
-      sinceNanos.remove(group);
-      return 0;
-    }
-    return nowNanos - sinceNanos.computeIfAbsent(group, _ -> nowNanos);
+    return patience.isPresent()
+        && nowNanos - stuckSinceNanos.computeIfAbsent(group.number(), _ -> nowNanos)
+            >= patience.get().toNanos();
   }
 
   /// Empty if the obstacle never counts as permanent.

@@ -33,7 +33,7 @@ public final class Readiness {
 
   /// How long a keyspace may be without a leader while the cluster state has one. The elections of
   /// a thousand groups take some seconds.
-  static final long LEADERLESS_NANOS_MAX = Duration.ofSeconds(15).toNanos();
+  private static final long LEADERLESS_NANOS_MAX = Duration.ofSeconds(15).toNanos();
 
   private final HostedKeyspaces keyspaces;
   private final ClusterState state;

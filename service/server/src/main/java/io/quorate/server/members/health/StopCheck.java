@@ -7,6 +7,8 @@ import io.quorate.server.members.facts.Finding.Kind;
 import io.quorate.server.members.facts.GroupView;
 import io.quorate.server.members.facts.MemberFacts;
 import io.quorate.server.members.facts.MemberHealth.Replica;
+import io.quorate.server.members.placement.Obstacle;
+import io.quorate.server.members.placement.Planner;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -14,7 +16,10 @@ import java.util.List;
 /// Finds the groups that would have no majority if a member stopped. Pure.
 ///
 /// A voter counts only if it has caught up, since the group cannot commit until it has.
-public record StopCheck(ClusterView view, MemberFacts stopped) {
+public record StopCheck(ClusterView view, MemberFacts stopped, Planner planner) {
+  public StopCheck(ClusterView view, MemberFacts stopped) {
+    this(view, stopped, new Planner(view));
+  }
 
   /// Whether the observer knows all members and keyspaces. Otherwise it cannot check anything.
   public static boolean isPossible(ClusterView view) {
@@ -60,8 +65,17 @@ public record StopCheck(ClusterView view, MemberFacts stopped) {
         "without %s, %s would have %d of %d voters"
             .formatted(
                 stopped.name(), group.name(), voters.size() - missing.size() - 1, voters.size()),
-        missing.isEmpty()
-            ? "give it at least three replicas"
-            : "wait for %s to start and catch up".formatted(view.namesOf(missing.stream())));
+        nextStep(group, missing));
+  }
+
+  /// A voter that was removed never returns.
+  private String nextStep(GroupView group, List<NodeId> missing) {
+    if (missing.isEmpty()) {
+      return "give it at least three replicas";
+    }
+    String names = view.namesOf(missing.stream().filter(id -> view.member(id).isPresent()));
+    return names.isEmpty()
+        ? planner.obstacleTo(group).orElse(Obstacle.MOVE).nextStep()
+        : "wait for %s to start and catch up".formatted(names);
   }
 }

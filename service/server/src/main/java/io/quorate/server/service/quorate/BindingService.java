@@ -69,9 +69,16 @@ public record BindingService(HostedKeyspaces keyspaces, ClusterState state, Auth
 
   private void submit(BindUserRequest request, Reply<BindUserResponse> reply) {
     String name = request.getKeyspace();
+    Optional<KeyspaceEntry> keyspace = Optional.ofNullable(state.catalogue().byName().get(name));
+    if (keyspace.filter(entry -> entry.kind() == KeyspaceEntry.Kind.ZNODES).isPresent()) {
+      reply.fail(
+          Status.INVALID_ARGUMENT.withDescription(
+              "quorate: keyspace '%s' is a copy of the znodes of all applications, and no user can be bound to it; grant a role"
+                  .formatted(name)));
+      return;
+    }
     Optional<KeyspaceBinding> binding =
-        Optional.ofNullable(state.catalogue().byName().get(name))
-            .map(entry -> new KeyspaceBinding(name, entry.group()));
+        keyspace.map(entry -> new KeyspaceBinding(name, entry.group()));
     if (binding.isEmpty() && request.hasKeyspace()) {
       reply.fail(KeyspaceSelector.unknown(name));
       return;

@@ -25,6 +25,7 @@ import io.quorate.server.call.Reach;
 import io.quorate.server.call.Repeat;
 import io.quorate.server.call.audit.AdministrationFields;
 import io.quorate.server.call.auth.Access.General;
+import io.quorate.server.cluster.AuthState;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Quota;
@@ -119,6 +120,11 @@ public final class RestoreService {
           Status.ALREADY_EXISTS.withDescription(
               "quorate: keyspace '%s' already exists; --replace deletes its data on all members"
                   .formatted(name)));
+    } else if (request.getZnodes() && former != null && hasBoundUser(former)) {
+      reply.fail(
+          Status.FAILED_PRECONDITION.withDescription(
+              "quorate: the backup has znodes, which the users bound to keyspace '%s' cannot use; restore it under another name"
+                  .formatted(name)));
     } else if (!quota.allows(request.getBytes(), 0)) {
       reply.fail(
           Status.FAILED_PRECONDITION.withDescription(
@@ -138,6 +144,13 @@ public final class RestoreService {
               former,
               KeyspaceService.changed(name, reply, entry -> begun(request, entry, reply)));
     }
+  }
+
+  private boolean hasBoundUser(KeyspaceEntry keyspace) {
+    AuthState auth = state.auth();
+    return auth.users().keySet().stream()
+        .flatMap(user -> auth.binding(user).stream())
+        .anyMatch(binding -> binding.group() == keyspace.group());
   }
 
   private void begun(

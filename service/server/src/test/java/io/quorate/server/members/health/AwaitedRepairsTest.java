@@ -79,14 +79,20 @@ class AwaitedRepairsTest {
   @Test
   void only_a_lasting_loss_of_the_majority_ends_the_wait() {
     silence(ids(1));
-    assertThat(after(Duration.ofSeconds(10))).contains("no majority");
+    assertThat(after(Duration.ofMinutes(9))).contains("no majority");
     silence(ids());
-    assertThat(after(Duration.ofMinutes(1))).contains("a move is due");
+    assertThat(after(Duration.ZERO)).contains("a move is due");
     silence(ids(1));
-    assertThat(after(Duration.ofSeconds(10))).contains("no majority");
-    assertThat(after(Duration.ofSeconds(10))).isEmpty();
+    assertThat(after(Duration.ofMinutes(9))).contains("no majority");
+    assertThat(after(Duration.ofMinutes(1))).isEmpty();
     silence(ids());
     assertThat(after(Duration.ZERO)).as("it can be repaired again").isNotEmpty();
+  }
+
+  @Test
+  void a_keyspace_whose_majority_was_removed_is_given_up_at_once() {
+    apply(new MemberCommand.Remove(Long.MAX_VALUE, 2, false));
+    assertThat(after(Duration.ZERO)).isEmpty();
   }
 
   @Test
