@@ -60,7 +60,7 @@ final class TreeHost {
       clients.ifPresent(known -> known.close("the keyspace is being restored"));
       clients = Optional.empty();
     } else if (clients.filter(known -> known.keyspace().equals(present)).isEmpty()) {
-      clients.ifPresent(known -> known.close("the keyspace was replaced"));
+      clients.ifPresent(known -> known.close("the keyspace was dropped"));
       TreeClients added =
           new TreeClients(
               present,
