@@ -112,7 +112,7 @@ class AutoStartTest {
     awaitReady(1, 2, 3);
     run(1, "put tea green").result();
     wipe(3);
-    awaitObstacle(3, "run 'quorate rejoin %s'".formatted(idOf(3)));
+    awaitObstacle(3, "run 'quorate rejoin n3'");
     await(1, "put leader known", "OK");
     run(1, "rejoin n3").result();
     awaitReady(3);
