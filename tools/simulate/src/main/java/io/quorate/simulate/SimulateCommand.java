@@ -332,12 +332,16 @@ public final class SimulateCommand extends Subcommand {
   }
 
   private void failed(SimulationResult run, Campaign campaign) {
+    // On a busy machine, the minute lasts until this process has computed for one.
     long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+    Duration processorDeadline = Quorate.processorTime().plusMinutes(1);
     SimulationResult smallest =
         Shrinker.shrink(
             run,
             this::run,
-            () -> System.nanoTime() - deadline < 0,
+            () ->
+                System.nanoTime() - deadline < 0
+                    || Quorate.processorTime().compareTo(processorDeadline) < 0,
             smaller -> err().println("still fails with " + size(smaller.scenario())));
     SimulationResult told = tell(smallest.scenario());
     Optional<Path> file =

@@ -95,7 +95,21 @@ class SimulateCommandTest {
   @Test
   void a_failing_run_is_reduced_drawn_and_written_to_a_trace_file() throws IOException {
     Path file = folder.resolve("failed.trace");
-    assertThat(runUnder(NobodyDies::new, "--faults", "kill", "--trace", file.toString()))
+    assertThat(
+            runUnder(
+                NobodyDies::new,
+                "--faults",
+                "kill",
+                "--nodes",
+                "3",
+                "--groups",
+                "2",
+                "--clients",
+                "2",
+                "--duration",
+                "2s",
+                "--trace",
+                file.toString()))
         .isEqualTo(1);
     assertThat(err.toString())
         .contains("seed 1 failed: NobodyDies: node ")
