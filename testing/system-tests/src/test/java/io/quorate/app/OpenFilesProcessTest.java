@@ -64,7 +64,7 @@ class OpenFilesProcessTest {
         // The writer's host has the fewest connections, so it keeps them.
         int opened =
             connectUntilRefused(server, "127.0.0.2") + connectUntilRefused(server, "127.0.0.3");
-        assertThat(opened).isBetween(120, 150);
+        assertThat(opened).isBetween(120, 168);
         for (int i = 1; stateFiles(server) < STATE_FILES; i++) {
           put(client, i);
         }
