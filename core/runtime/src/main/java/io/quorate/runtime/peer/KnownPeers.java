@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +45,11 @@ public final class KnownPeers {
   /// Holds what is stored of the peers.
   private final RecoveredState recovery;
 
-  private final Map<Long, Set<NodeId>> membersByGroup = new TreeMap<>();
+  private final Map<Long, List<NodeId>> membersByGroup = new TreeMap<>();
+
+  /// In how many groups each node is a member.
+  private final Map<NodeId, Integer> groupCounts = new TreeMap<>();
+
   private Set<NodeId> members = Set.of();
 
   /// The last incarnations of nodes that are no members as far as this node knows.
@@ -86,28 +91,28 @@ public final class KnownPeers {
   }
 
   public void groupHosted(long group, Set<NodeId> groupMembers) {
-    membersByGroup.put(group, groupMembers);
-    if (!members.containsAll(groupMembers)) {
-      updateMembers();
-    }
+    recount(membersByGroup.put(group, List.copyOf(groupMembers)), groupMembers);
   }
 
   /// The members of a group may have changed. A group that is not hosted does not count.
   public void membersChanged(long group, Set<NodeId> groupMembers) {
-    membersByGroup.replace(group, groupMembers);
-    updateMembers();
+    if (membersByGroup.containsKey(group)) {
+      groupHosted(group, groupMembers);
+    }
   }
 
   public void groupDropped(long group) {
-    membersByGroup.remove(group);
-    updateMembers();
+    recount(membersByGroup.remove(group), Set.of());
   }
 
-  private void updateMembers() {
-    Set<NodeId> all = new TreeSet<>();
-    membersByGroup.values().forEach(all::addAll);
-    if (!all.equals(members)) {
-      members = Collections.unmodifiableSet(all);
+  private void recount(@Nullable List<NodeId> before, Set<NodeId> after) {
+    after.forEach(member -> groupCounts.merge(member, 1, Integer::sum));
+    if (before != null) {
+      before.forEach(member -> groupCounts.merge(member, -1, Integer::sum));
+    }
+    groupCounts.values().removeIf(count -> count == 0);
+    if (!groupCounts.keySet().equals(members)) {
+      members = Collections.unmodifiableSet(new TreeSet<>(groupCounts.keySet()));
       LOG.info("members are {}", members.stream().map(context.names()::of).toList());
       nonMembers.forEach((peer, incarnation) -> {
         if (members.contains(peer) && recovery.incarnation(peer).isEmpty()) {

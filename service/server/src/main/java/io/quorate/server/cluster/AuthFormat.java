@@ -17,38 +17,47 @@ import java.util.TreeSet;
 
 /// Binary format of users and roles in the log and in snapshots.
 public final class AuthFormat {
+  private static final StateEncoding.Rows<User> USERS =
+      new StateEncoding.Rows<>(AuthFormat::writeUser);
+  private static final StateEncoding.Rows<Role> ROLES =
+      new StateEncoding.Rows<>(AuthFormat::writeRole);
+  private static final StateEncoding.Rows<User> BINDINGS =
+      new StateEncoding.Rows<>((_, user, out) -> KeyspaceBinding.write(user.binding(), out));
+
   private AuthFormat() {}
 
-  /// Writes the part of a snapshot of the cluster state.
-  public static void write(AuthState state, Encoder out) {
-    out.flag(state.enabled()).u64(state.revision());
-    write(state.secret(), out);
-    out.u32(state.users().size());
-    state
-        .users()
-        .forEach((name, user) -> {
-          write(name, out);
-          write(user.passwordHash(), out);
-          out.u64(user.passwordRevision()).u32(user.roles().size());
-          user.roles().forEach(role -> write(role, out));
-        });
-    out.u32(state.roles().size());
-    state
-        .roles()
-        .forEach((name, role) -> {
-          write(name, out);
-          out.u32(role.permissions().size());
-          role.permissions()
-              .forEach((range, permission) -> {
-                write(range, out);
-                out.u8(permission.number());
-              });
+  /// Adds the part of a snapshot of the cluster state.
+  static void add(AuthState state, StateEncoding encoding) {
+    encoding.add(out -> {
+      out.flag(state.enabled()).u64(state.revision());
+      write(state.secret(), out);
+      out.u32(state.users().size());
+    });
+    encoding.add(state.users(), USERS);
+    encoding.add(out -> out.u32(state.roles().size()));
+    encoding.add(state.roles(), ROLES);
+  }
+
+  private static void writeUser(String name, User user, Encoder out) {
+    write(name, out);
+    write(user.passwordHash(), out);
+    out.u64(user.passwordRevision()).u32(user.roles().size());
+    user.roles().forEach(role -> write(role, out));
+  }
+
+  private static void writeRole(String name, Role role, Encoder out) {
+    write(name, out);
+    out.u32(role.permissions().size());
+    role.permissions()
+        .forEach((range, permission) -> {
+          write(range, out);
+          out.u8(permission.number());
         });
   }
 
-  /// Writes the bindings of all users, which a later format than that of [#write] adds.
-  public static void writeBindings(AuthState state, Encoder out) {
-    state.users().values().forEach(user -> KeyspaceBinding.write(user.binding(), out));
+  /// Adds the bindings of all users, which only later formats have.
+  static void addBindings(AuthState state, StateEncoding encoding) {
+    encoding.add(state.users(), BINDINGS);
   }
 
   /// Adds the bindings to the result of [#read].
@@ -61,11 +70,11 @@ public final class AuthFormat {
     return new AuthState(state.enabled(), state.revision(), users, state.roles(), state.secret());
   }
 
-  /// The length of what [#write] writes.
+  /// The length of the users and roles in a snapshot, without the bindings.
   public static long size(AuthState state) {
-    Encoder out = new Encoder();
-    write(state, out);
-    return out.size();
+    StateEncoding encoding = new StateEncoding();
+    add(state, encoding);
+    return encoding.checksum().length();
   }
 
   /// @throws IOException if the bytes are invalid

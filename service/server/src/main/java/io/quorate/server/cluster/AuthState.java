@@ -6,9 +6,10 @@ import io.quorate.server.cluster.user.KeyspaceBinding;
 import io.quorate.server.cluster.user.Role;
 import io.quorate.server.cluster.user.User;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /// All users and roles at one point of the log, and the rules for changing them, which are those of
@@ -22,8 +23,8 @@ import java.util.function.UnaryOperator;
 public record AuthState(
     boolean enabled,
     long revision,
-    SortedMap<String, User> users,
-    SortedMap<String, Role> roles,
+    ChunkedMap<String, User> users,
+    ChunkedMap<String, Role> roles,
     Bytes secret) {
   /// The user who must exist before users can be enabled, and the role that may do everything.
   public static final String ROOT = Role.ROOT;
@@ -31,9 +32,16 @@ public record AuthState(
   public static final AuthState INITIAL =
       new AuthState(false, 1, new TreeMap<>(), new TreeMap<>(), Bytes.EMPTY);
 
-  public AuthState {
-    users = Collections.unmodifiableSortedMap(new TreeMap<>(users));
-    roles = Collections.unmodifiableSortedMap(new TreeMap<>(roles));
+  private static final ChunkedMap.Summary<String, User, Boolean> HAS_BINDINGS =
+      ChunkedMap.Summary.any(user -> user.binding().isPresent());
+
+  public AuthState(
+      boolean enabled,
+      long revision,
+      Map<String, User> users,
+      Map<String, Role> roles,
+      Bytes secret) {
+    this(enabled, revision, ChunkedMap.from(users), ChunkedMap.from(roles), secret);
   }
 
   /// Whether there was never a user or a role.
@@ -59,16 +67,29 @@ public record AuthState(
     return user(user).flatMap(User::binding);
   }
 
-  /// Whether any user is bound. Takes time in proportion to the number of users.
+  /// Whether any user is bound.
   public boolean hasBindings() {
-    return users.values().stream().anyMatch(user -> user.binding().isPresent());
+    return users.summary(HAS_BINDINGS);
   }
 
   /// The state with each binding replaced; this instance if none changes.
   public AuthState withBindings(UnaryOperator<KeyspaceBinding> change) {
-    SortedMap<String, User> changed = new TreeMap<>(users);
-    changed.replaceAll((_, user) -> user.withBinding(user.binding().map(change)));
-    return changed.equals(users) ? this : with(changed, roles);
+    ChunkedMap<String, User> changed =
+        usersAfter(
+            user -> !user.binding().map(change).equals(user.binding()),
+            user -> user.withBinding(user.binding().map(change)));
+    return changed.changesSince(users).isEmpty() ? this : with(changed, roles);
+  }
+
+  private ChunkedMap<String, User> usersAfter(
+      Predicate<User> isAffected, UnaryOperator<User> change) {
+    ChunkedMap<String, User> changed = users;
+    for (Map.Entry<String, User> each : users.entrySet()) {
+      if (isAffected.test(each.getValue())) {
+        changed = changed.with(each.getKey(), change.apply(each.getValue()));
+      }
+    }
+    return changed;
   }
 
   /// The reason to refuse this command, or empty if it is allowed.
@@ -170,11 +191,7 @@ public record AuthState(
               name, new User(hash, revision + 1, Collections.emptySortedSet(), Optional.empty()));
       case AuthCommand.BindUser(var name, var binding) ->
           changed(name, user -> user.withBinding(binding));
-      case AuthCommand.DeleteUser(var name) -> {
-        SortedMap<String, User> fewer = new TreeMap<>(users);
-        fewer.remove(name);
-        yield with(fewer, roles);
-      }
+      case AuthCommand.DeleteUser(var name) -> with(users.without(name), roles);
       case AuthCommand.ChangePassword(var name, var hash) ->
           changed(
               name, user -> user.withPassword(user.passwordHash().map(_ -> hash), revision + 1));
@@ -185,13 +202,10 @@ public record AuthState(
       case AuthCommand.RevokeRole(var name, var role) ->
           changed(name, user -> user.withoutRole(role));
       case AuthCommand.AddRole(var name) -> withRole(name, Role.EMPTY);
-      case AuthCommand.DeleteRole(var name) -> {
-        SortedMap<String, Role> fewer = new TreeMap<>(roles);
-        fewer.remove(name);
-        SortedMap<String, User> without = new TreeMap<>(users);
-        without.replaceAll((_, user) -> user.withoutRole(name));
-        yield with(without, fewer);
-      }
+      case AuthCommand.DeleteRole(var name) ->
+          with(
+              usersAfter(user -> user.roles().contains(name), user -> user.withoutRole(name)),
+              roles.without(name));
       case AuthCommand.GrantPermission(var name, var permission, var range) ->
           withRole(name, role(name).orElseThrow().with(range, permission));
       case AuthCommand.RevokePermission(var name, var range) ->
@@ -204,18 +218,14 @@ public record AuthState(
   }
 
   private AuthState withUser(String name, User user) {
-    SortedMap<String, User> more = new TreeMap<>(users);
-    more.put(name, user);
-    return with(more, roles);
+    return with(users.with(name, user), roles);
   }
 
   private AuthState withRole(String name, Role role) {
-    SortedMap<String, Role> more = new TreeMap<>(roles);
-    more.put(name, role);
-    return with(users, more);
+    return with(users, roles.with(name, role));
   }
 
-  private AuthState with(SortedMap<String, User> newUsers, SortedMap<String, Role> newRoles) {
+  private AuthState with(ChunkedMap<String, User> newUsers, ChunkedMap<String, Role> newRoles) {
     return new AuthState(enabled, revision + 1, newUsers, newRoles, secret);
   }
 

@@ -4,9 +4,8 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.KeyspaceAnswer.Refusal;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,30 +30,52 @@ public final class Catalogue {
   public static final KeyspaceEntry DECISION_LOG =
       initial("decision log", 3, KeyspaceEntry.Kind.INTERNAL);
 
+  /// The order of keyspaces: the default one, then the others by name.
+  public static final Comparator<String> NAME_ORDER = Catalogue::compareNames;
+
+  private static final ChunkedMap.Summary<String, KeyspaceEntry, Boolean> USES_PLACEMENT =
+      ChunkedMap.Summary.any(entry ->
+          entry.placement().replicas() > 0
+              || entry.placement().isMoving()
+              || !entry.placement().isEverywhere());
+
   /// Of a new cluster. The lower numbers are reserved for its initial groups.
   public static final Catalogue INITIAL = new Catalogue(List.of(), 999);
 
   private static final long NUMBERS_OF_A_RESTORE = 1000;
 
-  private final Map<String, KeyspaceEntry> byName = new LinkedHashMap<>();
-  private final Map<Long, KeyspaceEntry> byGroup = new LinkedHashMap<>();
-
-  /// Every call looks its keyspace up, so this is created once.
-  private final Map<String, KeyspaceEntry> readOnlyByName = Collections.unmodifiableMap(byName);
+  private final ChunkedMap<String, KeyspaceEntry> byName;
+  private final ChunkedMap<Long, KeyspaceEntry> byGroup;
 
   private final List<KeyspaceEntry> entries;
   private final long lastGroup;
 
   /// @param keyspaces a later one replaces an earlier one with its name, and the [#FIRST_KEYSPACE]
   public Catalogue(List<KeyspaceEntry> keyspaces, long lastGroup) {
-    byName.put(FIRST_KEYSPACE.name(), FIRST_KEYSPACE);
-    keyspaces.stream()
-        .sorted(Comparator.comparing(KeyspaceEntry::name))
-        .forEach(entry -> byName.put(entry.name(), entry));
-    this.entries = List.copyOf(byName.values());
+    Map<String, KeyspaceEntry> names = new HashMap<>(Map.of(FIRST_KEYSPACE.name(), FIRST_KEYSPACE));
+    keyspaces.forEach(entry -> names.put(entry.name(), entry));
+    this.byName = ChunkedMap.from(names, NAME_ORDER);
+    this.entries = byName.values();
+    Map<Long, KeyspaceEntry> numbers = new HashMap<>();
+    groups().forEach(entry -> numbers.put(entry.group(), entry));
+    this.byGroup = ChunkedMap.from(numbers);
     this.lastGroup = lastGroup;
-    Stream.concat(Stream.of(CLUSTER_STATE, DECISION_LOG), entries.stream())
-        .forEach(entry -> byGroup.put(entry.group(), entry));
+  }
+
+  private Catalogue(
+      ChunkedMap<String, KeyspaceEntry> byName,
+      ChunkedMap<Long, KeyspaceEntry> byGroup,
+      long lastGroup) {
+    this.byName = byName;
+    this.byGroup = byGroup;
+    this.entries = byName.values();
+    this.lastGroup = lastGroup;
+  }
+
+  private static int compareNames(String one, String other) {
+    int rank =
+        Boolean.compare(other.equals(KeyspaceEntry.DEFAULT), one.equals(KeyspaceEntry.DEFAULT));
+    return rank != 0 ? rank : one.compareTo(other);
   }
 
   private static KeyspaceEntry initial(String name, long group, KeyspaceEntry.Kind kind) {
@@ -115,12 +136,22 @@ public final class Catalogue {
 
   /// The cluster state, the decision log, then the [#entries].
   public List<KeyspaceEntry> groups() {
-    return List.copyOf(byGroup.values());
+    return Stream.concat(Stream.of(CLUSTER_STATE, DECISION_LOG), entries.stream()).toList();
   }
 
   /// The keyspaces, in the order of the [#entries].
-  public Map<String, KeyspaceEntry> byName() {
-    return readOnlyByName;
+  public ChunkedMap<String, KeyspaceEntry> byName() {
+    return byName;
+  }
+
+  /// The keyspaces that differ from those of an earlier catalogue, by name.
+  public List<ChunkedMap.Change<String, KeyspaceEntry>> changesSince(Catalogue earlier) {
+    return byName.changesSince(earlier.byName);
+  }
+
+  /// Whether some keyspace is not on all members, or will not be.
+  boolean usesPlacement() {
+    return byName.summary(USES_PLACEMENT);
   }
 
   public Optional<KeyspaceEntry> ofGroup(long group) {
@@ -143,14 +174,20 @@ public final class Catalogue {
   ///   does not store its first number, which is a multiple of 1,000, so that is derived from the
   ///   lowest known group
   public LongStream droppedSince(Catalogue earlier, OptionalLong knownDrop) {
+    LongStream firstListed =
+        byGroup.values().stream()
+            .mapToLong(KeyspaceEntry::group)
+            .filter(group -> !isInitial(group))
+            .findFirst()
+            .stream();
     long lowest =
-        LongStream.concat(knownDrop.stream(), entries.stream().mapToLong(KeyspaceEntry::group))
+        LongStream.concat(knownDrop.stream(), firstListed)
             .filter(group -> !isInitial(group))
             .min()
             .orElse(lastGroup + 1);
     long first = Math.max(lowest - lowest % NUMBERS_OF_A_RESTORE, earlier.lastGroup + 1);
     return LongStream.concat(
-            earlier.byName.values().stream().mapToLong(KeyspaceEntry::group),
+            byGroup.changesSince(earlier.byGroup).stream().mapToLong(ChunkedMap.Change::key),
             LongStream.rangeClosed(first, lastGroup))
         .filter(group -> !byGroup.containsKey(group));
   }
@@ -211,14 +248,18 @@ public final class Catalogue {
 
   /// Adds a keyspace, or replaces the one with the same name.
   public Catalogue with(KeyspaceEntry entry) {
+    KeyspaceEntry former = byName.getOrDefault(entry.name(), entry);
     return new Catalogue(
-        Stream.concat(entries.stream(), Stream.of(entry)).toList(),
+        byName.with(entry.name(), entry),
+        byGroup.without(former.group()).with(entry.group(), entry),
         Math.max(lastGroup, entry.group()));
   }
 
+  /// A catalogue without another default keyspace has the [#FIRST_KEYSPACE].
   Catalogue without(KeyspaceEntry entry) {
-    return new Catalogue(
-        entries.stream().filter(each -> each.group() != entry.group()).toList(), lastGroup);
+    return entry.isDefault()
+        ? with(FIRST_KEYSPACE)
+        : new Catalogue(byName.without(entry.name()), byGroup.without(entry.group()), lastGroup);
   }
 
   @Override

@@ -18,20 +18,36 @@ enum CatalogueFormat {
   /// From release 0.7 on: any keyspace, with its kind and tagged settings.
   TAGGED;
 
-  /// The oldest format that can hold a catalogue.
-  static CatalogueFormat of(Catalogue catalogue) {
-    List<KeyspaceEntry> stored = catalogue.changedEntries();
-    if (stored.stream()
-        .anyMatch(each -> KeyspaceEntry.needsTags(each.name(), each.kind(), each.settings()))) {
-      return TAGGED;
-    }
-    return stored.stream().anyMatch(KeyspaceEntry::hasLimitsOrPlacement) ? PLACED : PLAIN;
+  private static final ChunkedMap.Summary<String, KeyspaceEntry, Boolean> NEEDS_TAGS =
+      ChunkedMap.Summary.any(each ->
+          isStored(each) && KeyspaceEntry.needsTags(each.name(), each.kind(), each.settings()));
+
+  private static final ChunkedMap.Summary<String, KeyspaceEntry, Boolean> NEEDS_PLACEMENT =
+      ChunkedMap.Summary.any(each -> isStored(each) && each.hasLimitsOrPlacement());
+
+  @SuppressWarnings("ImmutableEnumChecker") // it has only functions
+  private final StateEncoding.Rows<KeyspaceEntry> rows =
+      new StateEncoding.Rows<>((_, entry, out) -> write(entry, out));
+
+  private static boolean isStored(KeyspaceEntry entry) {
+    return !entry.equals(Catalogue.FIRST_KEYSPACE);
   }
 
-  void write(Catalogue catalogue, Encoder out) {
-    List<KeyspaceEntry> stored = catalogue.changedEntries();
-    out.u64(catalogue.lastGroup()).u32(stored.size());
-    for (KeyspaceEntry entry : stored) {
+  /// The oldest format that can hold a catalogue.
+  static CatalogueFormat of(Catalogue catalogue) {
+    if (catalogue.byName().summary(NEEDS_TAGS)) {
+      return TAGGED;
+    }
+    return catalogue.byName().summary(NEEDS_PLACEMENT) ? PLACED : PLAIN;
+  }
+
+  void add(Catalogue catalogue, StateEncoding encoding) {
+    encoding.add(out -> out.u64(catalogue.lastGroup()).u32(catalogue.changedEntries().size()));
+    encoding.add(catalogue.byName(), rows);
+  }
+
+  private void write(KeyspaceEntry entry, Encoder out) {
+    if (isStored(entry)) {
       out.text(entry.name()).u64(entry.group());
       KeyspaceCommand.writeFounders(entry.founders(), out);
       out.u8(KeyspaceCommand.number(entry.engine()));

@@ -11,7 +11,6 @@ import io.quorate.runtime.version.Format;
 import io.quorate.server.cluster.user.KeyspaceBinding;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
@@ -20,8 +19,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.zip.CRC32C;
-import java.util.zip.CheckedOutputStream;
 
 /// Replicated state machine for the members, keyspaces, users and alarms of a cluster. It has its
 /// own group and is authoritative for all groups: for which groups exist, and for their members.
@@ -195,14 +192,11 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     return placementSettings;
   }
 
-  /// Whether some group is not on all members alike, or will not be. Takes time in proportion to
-  /// the number of keyspaces.
+  /// Whether some group is not on all members alike, or will not be.
   public boolean usesPlacement() {
     return placementSettings.defaultReplicas() > 0
         || !placementSettings.voters().isEmpty()
-        || catalogue.byName().values().stream()
-            .map(KeyspaceEntry::placement)
-            .anyMatch(each -> each.replicas() > 0 || each.isMoving() || !each.isEverywhere());
+        || catalogue.usesPlacement();
   }
 
   /// See [KeyspaceEntry#limitsVoters]. Thread-safe.
@@ -289,17 +283,11 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     }
   }
 
-  /// Checksum of the snapshot data, which is small and changes rarely. Java hash codes are
-  /// unsuitable, because those of enum constants differ between processes.
+  /// Checksum of the snapshot data. Java hash codes are unsuitable, because those of enum constants
+  /// differ between processes.
   @Override
   public long fingerprint(ClusterAnswer result) {
-    CRC32C sum = new CRC32C();
-    try {
-      view().writeTo(new CheckedOutputStream(OutputStream.nullOutputStream(), sum));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return sum.getValue();
+    return Integer.toUnsignedLong(encoding().checksum().crc());
   }
 
   private MemberAnswer apply(long index, MemberCommand command) {
@@ -387,9 +375,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   }
 
   private UsedRevisions usedAfterDrop(String name) {
-    Set<String> others = keyspaceNames();
-    others.remove(name);
-    return usedRevisions.dropped(name, others);
+    return usedRevisions.dropped(name, catalogue.byName().without(name).keySet());
   }
 
   private TimelineAnswer apply(TimelineCommand command) {
@@ -477,42 +463,44 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
 
   @Override
   public View view() {
-    MemberList now = memberList;
-    Catalogue keyspaces = catalogue;
-    AlarmList activeAlarms = alarms;
-    AuthState users = auth;
-    PlacementSettings settings = placementSettings;
-    long presentTimeline = timeline;
-    UsedRevisions used = usedRevisions;
-    FormerMembers former = rejoins;
-    FormerMembers barred = tombstones;
-    ArchiveList reported = archives;
-    int format = snapshotFormat();
+    StateEncoding encoding = encoding();
     return stream -> {
       Encoder out = new Encoder();
-      out.u8(format).u64(now.version());
-      MemberFormat.writeMembers(now.members(), out);
-      out.u32(now.removed().size());
-      for (long id : now.removed()) {
-        out.u64(id);
-      }
-      catalogueFormat(format).write(keyspaces, out);
-      if (format >= VERSION_WITH_USERS) {
-        activeAlarms.writeTo(out);
-        AuthFormat.write(users, out);
-      }
-      if (format >= VERSION_WITH_PLACEMENT) {
-        settings.writeTo(out);
-        AuthFormat.writeBindings(users, out);
-      }
-      if (format >= VERSION_WITH_TIMELINE) {
-        used.writeTo(out.u64(presentTimeline));
-        MemberFormat.writeMembers(former.members(), out);
-        MemberFormat.writeMembers(barred.members(), out);
-        reported.writeTo(out);
-      }
+      encoding.writeTo(out);
       out.writeTo(stream);
     };
+  }
+
+  /// Of the present state, whatever is applied later.
+  private StateEncoding encoding() {
+    MemberList now = memberList;
+    long presentTimeline = timeline;
+    FormerMembers former = rejoins;
+    FormerMembers barred = tombstones;
+    int format = snapshotFormat();
+    StateEncoding encoding = new StateEncoding();
+    encoding.add(out -> {
+      out.u8(format).u64(now.version());
+      MemberFormat.writeMembers(now.members(), out);
+      now.removed().forEach(out.u32(now.removed().size())::u64);
+    });
+    catalogueFormat(format).add(catalogue, encoding);
+    if (format >= VERSION_WITH_USERS) {
+      encoding.add(alarms::writeTo);
+      AuthFormat.add(auth, encoding);
+    }
+    if (format >= VERSION_WITH_PLACEMENT) {
+      encoding.add(placementSettings::writeTo);
+      AuthFormat.addBindings(auth, encoding);
+    }
+    if (format >= VERSION_WITH_TIMELINE) {
+      encoding.add(out -> out.u64(presentTimeline));
+      usedRevisions.addTo(encoding);
+      encoding.add(out -> MemberFormat.writeMembers(former.members(), out));
+      encoding.add(out -> MemberFormat.writeMembers(barred.members(), out));
+      encoding.add(archives::writeTo);
+    }
+    return encoding;
   }
 
   @Override

@@ -3,9 +3,9 @@ package io.quorate.server.cluster;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
 import java.io.IOException;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,7 +28,7 @@ import java.util.TreeMap;
 /// @param byName lacks the keyspaces that exist and have the bounds of a new name
 /// @param otherNames the ceiling of all other names: those that were forgotten to keep this state
 ///   small, and those that a recovery may have lost
-public record UsedRevisions(SortedMap<String, Bounds> byName, long otherNames) {
+public record UsedRevisions(ChunkedMap<String, Bounds> byName, long otherNames) {
   public static final UsedRevisions NONE = new UsedRevisions(new TreeMap<>(), 0);
 
   /// The distance between a known revision and its ceiling.
@@ -42,6 +42,10 @@ public record UsedRevisions(SortedMap<String, Bounds> byName, long otherNames) {
   /// No sum of recoveries passes this, which leaves room for the revisions that follow.
   private static final long LIMIT = 3L << 61;
 
+  private static final StateEncoding.Rows<Bounds> ROWS =
+      new StateEncoding.Rows<>(
+          (name, bounds, out) -> out.text(name).u64(bounds.floor).u64(bounds.ceiling));
+
   /// @param floor the lowest revision that the present keyspace gives to clients
   public record Bounds(long floor, long ceiling) {
     private static final Bounds OF_NEW_NAME = from(0);
@@ -51,8 +55,8 @@ public record UsedRevisions(SortedMap<String, Bounds> byName, long otherNames) {
     }
   }
 
-  public UsedRevisions {
-    byName = Collections.unmodifiableSortedMap(new TreeMap<>(byName));
+  public UsedRevisions(Map<String, Bounds> byName, long otherNames) {
+    this(ChunkedMap.from(byName), otherNames);
   }
 
   /// A revision after a jump. It does not overflow.
@@ -80,9 +84,7 @@ public record UsedRevisions(SortedMap<String, Bounds> byName, long otherNames) {
   }
 
   private UsedRevisions with(String name, Bounds bounds) {
-    SortedMap<String, Bounds> next = new TreeMap<>(byName);
-    next.put(name, bounds);
-    return new UsedRevisions(next, otherNames);
+    return new UsedRevisions(byName.with(name, bounds), otherNames);
   }
 
   /// A new keyspace has this name.
@@ -111,14 +113,19 @@ public record UsedRevisions(SortedMap<String, Bounds> byName, long otherNames) {
 
   /// Forgets the lowest ceilings, so that new names begin as low as possible.
   private UsedRevisions bounded(Set<String> existing) {
+    if (byName.size() <= DROPPED_NAMES_MAX) {
+      return this;
+    }
     List<String> forgotten =
         byName.keySet().stream()
             .filter(name -> !existing.contains(name))
             .sorted(Comparator.comparingLong((String name) -> ofExisting(name).ceiling).reversed())
             .skip(DROPPED_NAMES_MAX)
             .toList();
-    TreeMap<String, Bounds> kept = new TreeMap<>(byName);
-    forgotten.forEach(kept::remove);
+    ChunkedMap<String, Bounds> kept = byName;
+    for (String name : forgotten) {
+      kept = kept.without(name);
+    }
     return new UsedRevisions(
         kept,
         forgotten.stream()
@@ -161,8 +168,14 @@ public record UsedRevisions(SortedMap<String, Bounds> byName, long otherNames) {
   }
 
   public void writeTo(Encoder out) {
-    out.u64(otherNames).u32(byName.size());
-    byName.forEach((name, bounds) -> out.text(name).u64(bounds.floor).u64(bounds.ceiling));
+    StateEncoding encoding = new StateEncoding();
+    addTo(encoding);
+    encoding.writeTo(out);
+  }
+
+  void addTo(StateEncoding encoding) {
+    encoding.add(out -> out.u64(otherNames).u32(byName.size()));
+    encoding.add(byName, ROWS);
   }
 
   public static UsedRevisions read(Decoder<IOException> in) throws IOException {

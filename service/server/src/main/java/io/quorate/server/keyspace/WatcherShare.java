@@ -2,6 +2,7 @@ package io.quorate.server.keyspace;
 
 import io.quorate.memory.Account;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
 
 /// Divides the memory for watchers among the keyspaces of a server. Thread-safe.
 ///
@@ -17,26 +18,31 @@ public final class WatcherShare {
   private final Account clients;
   private final AtomicLong heldBytes = new AtomicLong();
 
-  /// 0 for the only keyspace.
-  private volatile long assuredBytes;
+  private volatile IntSupplier keyspaces = () -> 1;
 
   WatcherShare(Account clients) {
     this.clients = clients;
   }
 
-  public void divideAmong(int keyspaces) {
-    assuredBytes = keyspaces > 1 ? Math.max(1, clients.bytesMax() / 4 / keyspaces) : 0;
+  public void divideAmong(IntSupplier keyspaceCount) {
+    keyspaces = keyspaceCount;
+  }
+
+  /// 0 for the only keyspace.
+  private long assuredBytes() {
+    int count = keyspaces.getAsInt();
+    return count > 1 ? Math.max(1, clients.bytesMax() / 4 / count) : 0;
   }
 
   /// Whether these bytes must not be refused.
   public boolean covers(long moreBytes) {
-    long bytesMax = Math.max(assuredBytes, clients.room() - clients.bytesMax() / 4);
-    return assuredBytes > 0 && heldBytes.get() + moreBytes <= bytesMax;
+    long bytesMax = Math.max(assuredBytes(), clients.room() - clients.bytesMax() / 4);
+    return assuredBytes() > 0 && heldBytes.get() + moreBytes <= bytesMax;
   }
 
   /// Whether these bytes have to stay free for other keyspaces.
   public boolean refuses(long moreBytes) {
-    return assuredBytes > 0
+    return assuredBytes() > 0
         && !covers(moreBytes)
         && clients.room() - moreBytes < clients.bytesMax() / 2;
   }

@@ -88,7 +88,7 @@ class StoredAddressesTest {
     return new Membership(
         state,
         group,
-        List::of,
+        ChunkedMap::empty,
         rules,
         node,
         new NodeScheduler(node),

@@ -205,14 +205,19 @@ public final class RequestActivity implements MetricSource {
     slowLog.flush(writer);
   }
 
-  /// Frees the counters of dropped keyspaces. To be called when the catalogue has changed.
-  public void forgetDropped() {
-    keyspaces.values().removeIf(each -> groups.applyAsLong(each.name) != each.group);
+  /// Frees the counters of a keyspace if it was dropped. To be called when its entry has changed.
+  public void forgetIfDropped(String name) {
+    KeyspaceTraffic known = keyspaces.get(name);
+    if (known != null && known.group != groups.applyAsLong(name)) {
+      keyspaces.remove(name, known);
+    }
   }
 
   @Override
   public void writeTo(MetricsText text) {
-    forgetDropped(); // a request may have counted just after the drop
+    keyspaces
+        .keySet()
+        .forEach(this::forgetIfDropped); // a request may have counted just after the drop
     KeyspaceTraffic.write(List.copyOf(new TreeMap<>(keyspaces).values()), text);
     durations.writeTo(text);
   }

@@ -13,16 +13,18 @@ import io.quorate.server.call.Effect;
 import io.quorate.server.call.UnaryCall;
 import io.quorate.server.call.Work;
 import io.quorate.server.cluster.Catalogue;
+import io.quorate.server.cluster.ChunkedMap;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.TaggedSettings;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.KeyspaceDuty;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -40,9 +42,9 @@ public final class Admission implements MetricSource, KeyspaceDuty {
   private final Account commands;
   private final LongSupplier clock;
 
-  // By keyspace. The maps are replaced, never modified.
-  private volatile Map<String, RateLimit> limits = Map.of();
-  private volatile Map<String, KeyspaceTurns> turns = Map.of();
+  // By keyspace.
+  private final Map<String, RateLimit> limits = new ConcurrentHashMap<>();
+  private final Map<String, KeyspaceTurns> turns = new ConcurrentHashMap<>();
 
   private volatile boolean areSeveralActive;
 
@@ -52,7 +54,7 @@ public final class Admission implements MetricSource, KeyspaceDuty {
   private long otherActiveUntil;
 
   private Catalogue seenCatalogue = Catalogue.INITIAL;
-  private List<Keyspace> seenKeyspaces = List.of();
+  private ChunkedMap<String, Keyspace> seenKeyspaces = ChunkedMap.empty();
 
   /// Of keyspaces that are not hosted any more, and in which requests may still wait.
   private final List<KeyspaceTurns> retired = new ArrayList<>();
@@ -162,16 +164,15 @@ public final class Admission implements MetricSource, KeyspaceDuty {
   }
 
   /// Follows the limits and the hosted keyspaces. To be called before each run of the visits.
-  @SuppressWarnings("ReferenceEquality") // the same instance until it changes
-  public void reconcile(Catalogue catalogue, List<Keyspace> hosted) {
-    if (catalogue != seenCatalogue) {
-      seenCatalogue = catalogue;
-      followLimits();
-    }
-    if (hosted != seenKeyspaces) {
-      seenKeyspaces = hosted;
-      followKeyspaces();
-    }
+  public void reconcile(Catalogue catalogue, ChunkedMap<String, Keyspace> hosted) {
+    catalogue
+        .changesSince(seenCatalogue)
+        .forEach(change -> followLimit(change.key(), change.after()));
+    seenCatalogue = catalogue;
+    hosted
+        .changesSince(seenKeyspaces)
+        .forEach(change -> followKeyspace(change.key(), change.after()));
+    seenKeyspaces = hosted;
     areSeveralActive = otherActiveUntil - clock.getAsLong() > 0;
     retired.forEach(KeyspaceTurns::maintain);
     retired.removeIf(KeyspaceTurns::isAtRest);
@@ -202,42 +203,30 @@ public final class Admission implements MetricSource, KeyspaceDuty {
   }
 
   /// A changed limit starts with full buckets, so an operator can end a debt.
-  private void followLimits() {
-    Map<String, RateLimit> next = new LinkedHashMap<>();
-    seenCatalogue
-        .byName()
-        .forEach((name, entry) -> {
-          TaggedSettings wanted = entry.settings();
-          RateLimit known = limits.get(name);
-          if (known != null && known.limits().equals(wanted)) {
-            next.put(name, known);
-          } else if (wanted.requestsPerSecond() > 0 || wanted.bytesPerSecond() > 0) {
-            next.put(name, new RateLimit(name, wanted, clock));
-          }
-        });
-    limits = next;
+  private void followLimit(String name, @Nullable KeyspaceEntry entry) {
+    TaggedSettings wanted = entry == null ? TaggedSettings.NONE : entry.settings();
+    RateLimit known = limits.get(name);
+    if (wanted.requestsPerSecond() <= 0 && wanted.bytesPerSecond() <= 0) {
+      limits.remove(name);
+    } else if (known == null || !known.limits().equals(wanted)) {
+      limits.put(name, new RateLimit(name, wanted, clock));
+    }
   }
 
-  private void followKeyspaces() {
-    Map<String, KeyspaceTurns> next = new LinkedHashMap<>();
-    for (Keyspace keyspace : seenKeyspaces) {
-      String name = keyspace.entry().name();
-      KeyspaceTurns known = turns.get(name);
-      KeyspaceTurns own = known != null ? known : new KeyspaceTurns(windowMin, commands, clock);
-      own.follow(keyspace);
-      next.put(name, own);
+  private void followKeyspace(String name, @Nullable Keyspace keyspace) {
+    if (keyspace == null) {
+      Optional.ofNullable(turns.remove(name)).ifPresent(retired::add);
+      return;
     }
-    turns.forEach((name, each) -> {
-      if (!next.containsKey(name)) {
-        retired.add(each);
-      }
-    });
-    turns = next;
+    KeyspaceTurns known = turns.get(name);
+    KeyspaceTurns own = known != null ? known : new KeyspaceTurns(windowMin, commands, clock);
+    own.follow(keyspace);
+    turns.put(name, own);
   }
 
   @Override
   public void writeTo(MetricsText text) {
-    Map<String, KeyspaceTurns> hosted = turns;
+    Map<String, KeyspaceTurns> hosted = new TreeMap<>(turns);
     text.family(
         "quorate_keyspace_waiting_requests",
         Kind.GAUGE,

@@ -209,8 +209,8 @@ public final class KeyspaceRoutes {
     return state.catalogue();
   }
 
-  void forgetDropped() {
-    preferred.keySet().retainAll(catalogue().byName().keySet());
+  void forget(String name) {
+    preferred.remove(name);
   }
 
   private @Nullable KeyspaceEntry placed(String name) {

@@ -24,16 +24,21 @@ public final class RemovedReplicas implements KeyspaceDuty {
   }
 
   /// Follows the catalogue. To be called before each run of the visits.
-  @SuppressWarnings("ReferenceEquality") // the same instance until it changes
   public void reconcile() {
-    if (routes.catalogue() == seen) {
-      return;
+    Catalogue now = routes.catalogue();
+    boolean hasLost = false;
+    for (var change : now.changesSince(seen)) {
+      KeyspaceEntry entry = change.after();
+      unserved.remove(change.key());
+      if (entry == null) {
+        routes.forget(change.key());
+      } else if (isUnserved(entry)) {
+        unserved.add(entry.name());
+        hasLost = true;
+      }
     }
-    seen = routes.catalogue();
-    routes.forgetDropped();
-    unserved.clear();
-    seen.entries().stream().filter(this::isUnserved).forEach(entry -> unserved.add(entry.name()));
-    if (!unserved.isEmpty()) {
+    seen = now;
+    if (hasLost) {
       streams.loseReplica(unserved::contains);
     }
   }

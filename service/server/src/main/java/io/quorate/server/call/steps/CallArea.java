@@ -90,20 +90,18 @@ public final class CallArea implements MetricSource {
     this.users =
         new AuthStore(
             state, server.cluster(), server.scheduler(), server.withoutLeaderMax(), isNewCluster);
-    admission.reconcile(state.catalogue(), keyspaces.all());
+    admission.reconcile(state.catalogue(), keyspaces.byName());
     List.of(removedReplicas, admission, leaderless).forEach(keyspaces.visits()::add);
   }
 
   /// To be called regularly on the node's thread, before the visits of the keyspaces.
-  @SuppressWarnings("ReferenceEquality") // the same instance until it changes
+
   public void followCatalogue() {
     Catalogue catalogue = server.state().catalogue();
     removedReplicas.reconcile();
-    admission.reconcile(catalogue, keyspaces.all());
-    if (catalogue != seenCatalogue) {
-      seenCatalogue = catalogue;
-      activity.forgetDropped();
-    }
+    admission.reconcile(catalogue, keyspaces.byName());
+    catalogue.changesSince(seenCatalogue).forEach(change -> activity.forgetIfDropped(change.key()));
+    seenCatalogue = catalogue;
   }
 
   /// To be called regularly on the node's thread, after the visits of the keyspaces.

@@ -14,12 +14,12 @@ import io.quorate.runtime.Outcome;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.codec.PeerMessage.Version;
 import io.quorate.server.cluster.Catalogue;
+import io.quorate.server.cluster.ChunkedMap;
 import io.quorate.server.cluster.ClusterAnswer;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.FeatureSupport;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Member;
-import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.UsedRevisions;
 import io.quorate.server.flags.AutoCompaction;
 import io.quorate.server.keyspace.Keyspace;
@@ -38,17 +38,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,16 +83,14 @@ public final class HostedKeyspaces implements Keyspaces {
   private final KeyspaceVisits visits;
   private final KeyspaceUpkeep upkeep;
 
-  /// By name, the default keyspace first. Read by any thread. The map is replaced, never modified.
-  private volatile Map<String, Keyspace> hosted;
-
-  private volatile List<Keyspace> all;
+  /// By name, the default keyspace first. Read by any thread.
+  private volatile ChunkedMap<String, Keyspace> hosted =
+      ChunkedMap.from(Map.of(), Catalogue.NAME_ORDER);
 
   /// Why [#reconcileAtOnce] has failed. The next periodic call stops the server with it.
   private Optional<RuntimeException> failure = Optional.empty();
 
-  private volatile List<Group<?, ?>> groups;
-  private volatile List<Group<?, ?>> groupsEverywhere;
+  private volatile ChunkedMap<Long, Group<?, ?>> groupsEverywhere = ChunkedMap.empty();
   private volatile boolean leasesAreSupported;
   private volatile boolean usersAreSupported;
   private volatile boolean treesAreSupported;
@@ -99,6 +98,12 @@ public final class HostedKeyspaces implements Keyspaces {
   private boolean isRegistered;
   private volatile Catalogue seen = Catalogue.INITIAL;
   private UsedRevisions seenRevisions = UsedRevisions.NONE;
+
+  /// The keyspaces to look at again although they have not changed, such as those whose release has
+  /// to wait.
+  private final Set<String> unsettled = new TreeSet<>(Set.of(KeyspaceEntry.DEFAULT));
+
+  private long followedCount;
 
   /// When a release that had to wait is tried again, in the node's time.
   private long releaseRetryAt = Long.MAX_VALUE;
@@ -132,11 +137,11 @@ public final class HostedKeyspaces implements Keyspaces {
     visits.add(timeline);
     this.defaults = defaults;
     KeyspaceEntry first = state.catalogue().entries().getFirst();
-    this.hosted = node.hasDropped(first.group()) ? Map.of() : Map.of(first.name(), host(first));
-    this.all = List.copyOf(hosted.values());
+    if (!node.hasDropped(first.group())) {
+      add(host(first));
+    }
     this.decisions = node.host(DECISIONS_GROUP, defaults.founders(), new DecisionLogMachine());
-    this.groups = groupsOf(hosted, _ -> true);
-    this.groupsEverywhere = groups;
+    this.groupsEverywhere = groupsEverywhere.with(DECISIONS_GROUP, decisions);
   }
 
   @Override
@@ -146,7 +151,17 @@ public final class HostedKeyspaces implements Keyspaces {
 
   /// The hosted keyspaces, the default one first. Returns the same instance until they change.
   public List<Keyspace> all() {
-    return all;
+    return hosted.values();
+  }
+
+  /// The same by name.
+  public ChunkedMap<String, Keyspace> byName() {
+    return hosted;
+  }
+
+  /// How often this server has compared a keyspace with the catalogue. Called on the node's thread.
+  public long followedCount() {
+    return followedCount;
   }
 
   /// The periodic work for the hosted keyspaces, which [#maintain] runs.
@@ -228,14 +243,15 @@ public final class HostedKeyspaces implements Keyspaces {
     refresh(end);
   }
 
-  /// The groups of all keyspaces and of the decision log. Returns the same list instance until the
-  /// groups change.
+  /// The groups of all keyspaces and of the decision log, in the order of their numbers.
   public List<Group<?, ?>> groups() {
-    return groups;
+    SortedMap<Long, Group<?, ?>> all = new TreeMap<>(Map.of(DECISIONS_GROUP, decisions));
+    all().forEach(each -> all.put(each.entry().group(), each.keys().group()));
+    return List.copyOf(all.values());
   }
 
-  /// Those of [#groups] that every member hosts.
-  public List<Group<?, ?>> groupsEverywhere() {
+  /// Those of [#groups] that every member hosts, by number.
+  public ChunkedMap<Long, Group<?, ?>> groupsEverywhere() {
     return groupsEverywhere;
   }
 
@@ -346,57 +362,25 @@ public final class HostedKeyspaces implements Keyspaces {
       return;
     }
     releaseRetryAt = Long.MAX_VALUE;
-    Map<String, Keyspace> before = hosted;
-    Map<String, Keyspace> next = new LinkedHashMap<>();
-
+    SortedSet<String> names = new TreeSet<>(Catalogue.NAME_ORDER);
+    names.addAll(unsettled);
+    unsettled.clear();
+    now.changesSince(seen).forEach(change -> names.add(change.key()));
+    state
+        .usedRevisions()
+        .byName()
+        .changesSince(seenRevisions.byName())
+        .forEach(change -> names.add(change.key()));
+    seenRevisions = state.usedRevisions();
     Set<Long> unhosted = node.unhosted();
-    int opened = 0;
-    for (KeyspaceEntry entry : now.entries()) {
-      Keyspace known = before.get(entry.name());
-      if (known != null && known.entry().group() == entry.group()) {
-        known.update(entry.withDefaults(defaults));
-        if (!tryRelease(entry)) {
-          next.put(entry.name(), known);
-        }
-      } else if ((isHolder(entry) || isStillNeeded(entry, unhosted))
-          && !node.hasDropped(entry.group())) {
-        if (unhosted.contains(entry.group())) {
-          opened++;
-        } else {
-          LOG.info(
-              "{} keyspace {} (group {}, {})",
-              entry.placement().isMoving() ? "receiving" : "created",
-              entry.name(),
-              entry.group(),
-              entry.engine().word());
-        }
-        next.put(entry.name(), host(entry));
-      }
-    }
+    names.forEach(name -> follow(name, now.byName().get(name), unhosted));
+    long opened =
+        unhosted.stream()
+            .flatMap(group -> now.ofGroup(group).stream())
+            .filter(entry -> hosted.containsKey(entry.name()))
+            .count();
     if (opened > 0) {
       LOG.info("stored keyspaces opened: {}", opened);
-    }
-    next.values().forEach(timeline::giveFloor);
-    seenRevisions = state.usedRevisions();
-    hosted = next;
-    all = List.copyOf(next.values());
-    groups = groupsOf(next, _ -> true);
-    groupsEverywhere = groupsOf(next, Placement::isEverywhere);
-    for (Keyspace each : before.values()) {
-      KeyspaceEntry entry = each.entry();
-      if (each != next.get(entry.name())) {
-        if (now.ofGroup(entry.group()).isEmpty()) {
-          LOG.info(
-              "{} keyspace {} (group {})",
-              now.byName().containsKey(entry.name()) ? "replaced" : "dropped",
-              entry.name(),
-              entry.group());
-          node.drop(entry.group());
-          each.release();
-        } else {
-          each.releaseMoved();
-        }
-      }
     }
     for (long group : node.unhosted()) {
       if (now.hasDropped(group)) {
@@ -410,6 +394,64 @@ public final class HostedKeyspaces implements Keyspaces {
     now.droppedSince(seen, node.firstDropped(Catalogue.INITIAL.lastGroup()))
         .forEach(node::recordDrop);
     seen = now; // last, so that a failure repeats on the next call, which stops the server
+  }
+
+  /// @param entry null if the catalogue has no keyspace with this name
+  private void follow(String name, @Nullable KeyspaceEntry entry, Set<Long> unhosted) {
+    followedCount++;
+    Keyspace known = hosted.get(name);
+    if (known != null && entry != null && known.entry().group() == entry.group()) {
+      known.update(entry.withDefaults(defaults));
+      if (tryRelease(entry)) {
+        remove(known);
+        known.releaseMoved();
+      } else {
+        timeline.giveFloor(known);
+        add(known);
+      }
+      return;
+    }
+    if (entry != null
+        && (isHolder(entry) || isStillNeeded(entry, unhosted))
+        && !node.hasDropped(entry.group())) {
+      if (!unhosted.contains(entry.group())) {
+        LOG.info(
+            "{} keyspace {} (group {}, {})",
+            entry.placement().isMoving() ? "receiving" : "created",
+            name,
+            entry.group(),
+            entry.engine().word());
+      }
+      Keyspace opened = host(entry);
+      timeline.giveFloor(opened);
+      add(opened);
+    }
+    if (known != null) {
+      long group = known.entry().group();
+      LOG.info("{} keyspace {} (group {})", entry != null ? "replaced" : "dropped", name, group);
+      remove(known);
+      node.drop(group);
+      known.release();
+    }
+  }
+
+  /// Lists a keyspace as its present entry asks, in place of any other with its name.
+  private void add(Keyspace keyspace) {
+    KeyspaceEntry entry = keyspace.entry();
+    hosted = hosted.with(entry.name(), keyspace);
+    groupsEverywhere =
+        entry.placement().isEverywhere()
+            ? groupsEverywhere.with(entry.group(), keyspace.keys().group())
+            : groupsEverywhere.without(entry.group());
+  }
+
+  /// Leaves its successor, if it has one.
+  private void remove(Keyspace keyspace) {
+    KeyspaceEntry entry = keyspace.entry();
+    if (keyspace.equals(hosted.get(entry.name()))) {
+      hosted = hosted.without(entry.name());
+    }
+    groupsEverywhere = groupsEverywhere.without(entry.group());
   }
 
   private boolean isHolder(KeyspaceEntry entry) {
@@ -431,6 +473,7 @@ public final class HostedKeyspaces implements Keyspaces {
     if (isReleased) {
       LOG.info("deleted the replica of keyspace {}, which has moved away", entry.name());
     } else if (!isHolder(entry)) {
+      unsettled.add(entry.name());
       releaseRetryAt = node.now() + MOMENT.toNanos();
     }
     return isReleased;
@@ -439,7 +482,7 @@ public final class HostedKeyspaces implements Keyspaces {
   /// Visits the keyspaces that have changed or are due. To be called regularly, on the node's
   /// thread.
   public void maintain(AutoCompaction compaction) {
-    upkeep.prepare(all, compaction, node.now());
+    upkeep.prepare(hosted, compaction, node.now());
     timeline.maintain();
     visits.runDue();
     leasesAreSupported = upkeep.hasUsedLeases || isKnownToAll(Version.LEASES);
@@ -503,15 +546,6 @@ public final class HostedKeyspaces implements Keyspaces {
                 .filter(Member::hasStarted)
                 .map(member -> new NodeId(member.id()))
                 .toList());
-  }
-
-  /// In the order of their numbers.
-  private List<Group<?, ?>> groupsOf(Map<String, Keyspace> keyspaces, Predicate<Placement> filter) {
-    SortedMap<Long, Group<?, ?>> all = new TreeMap<>(Map.of(DECISIONS_GROUP, decisions));
-    keyspaces.values().stream()
-        .filter(each -> filter.test(each.entry().placement()))
-        .forEach(each -> all.put(each.entry().group(), each.keys().group()));
-    return List.copyOf(all.values());
   }
 
   private Keyspace host(KeyspaceEntry entry) {

@@ -1,6 +1,7 @@
 package io.quorate.server.keyspace.hosting;
 
 import io.quorate.memory.Account;
+import io.quorate.server.cluster.ChunkedMap;
 import io.quorate.server.flags.AutoCompaction;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.KeyspaceDuty;
@@ -20,7 +21,7 @@ final class KeyspaceUpkeep implements KeyspaceDuty {
   private final SessionIds sessionIds;
   private final BooleanSupplier endsSessionsInParts;
   private AutoCompaction compaction = new AutoCompaction.Off();
-  private List<Keyspace> seenKeyspaces = List.of();
+  private volatile ChunkedMap<String, Keyspace> seenKeyspaces = ChunkedMap.empty();
   private boolean sharesMemory;
   private long seenResidentBytes;
   private long nextScarcityCheck;
@@ -40,23 +41,25 @@ final class KeyspaceUpkeep implements KeyspaceDuty {
 
   /// To be called before each run of the visits.
   ///
-  /// @param hosted the default keyspace first; the same instance until it changes
-  @SuppressWarnings("ReferenceEquality")
-  void prepare(List<Keyspace> hosted, AutoCompaction wanted, long now) {
+  /// @param byName the default keyspace first
+  void prepare(ChunkedMap<String, Keyspace> byName, AutoCompaction wanted, long now) {
+    List<Keyspace> hosted = byName.values();
     compaction = wanted;
     // Every server has the default keyspace, so an empty one needs no memory kept for it.
     boolean shares =
         hosted.size() > 2 || (hosted.size() == 2 && hosted.getFirst().size().bytesInUse() != 0);
-    if (hosted != seenKeyspaces || shares != sharesMemory) {
-      for (Keyspace each : hosted) {
-        each.shareMemory(shares);
-        each.watcherShare().divideAmong(hosted.size());
+    for (var change : byName.changesSince(seenKeyspaces)) {
+      Keyspace added = change.after();
+      if (added != null) {
+        added.shareMemory(shares);
+        added.watcherShare().divideAmong(() -> seenKeyspaces.size());
       }
-      if (shares != sharesMemory) {
-        hosted.forEach(Keyspace::requestVisit);
-      }
-      seenKeyspaces = hosted;
+    }
+    seenKeyspaces = byName;
+    if (shares != sharesMemory) {
       sharesMemory = shares;
+      hosted.forEach(each -> each.shareMemory(shares));
+      hosted.forEach(Keyspace::requestVisit);
     }
     if (now >= nextScarcityCheck
         && resident.bytes() != seenResidentBytes

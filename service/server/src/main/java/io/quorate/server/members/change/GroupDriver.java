@@ -10,6 +10,7 @@ import io.quorate.runtime.MemberDriver;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.ReplicaStatus;
 import io.quorate.server.cluster.Catalogue;
+import io.quorate.server.cluster.ChunkedMap;
 import io.quorate.server.cluster.ClusterAnswer;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceCommand;
@@ -21,7 +22,6 @@ import io.quorate.server.keyspace.KeyspaceDuty;
 import io.quorate.server.members.placement.AwaitedLeavers;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +45,7 @@ public final class GroupDriver implements KeyspaceDuty {
   private final GroupHost node;
   private final ClusterState state;
   private final Group<ClusterState, ClusterAnswer> cluster;
-  private final Supplier<List<Group<?, ?>>> everywhere;
+  private final Supplier<ChunkedMap<Long, Group<?, ?>>> everywhere;
   private final MemberDriver clusterDriver;
 
   private final Map<Group<?, ?>, DrivenGroup> driven = new HashMap<>();
@@ -54,16 +54,15 @@ public final class GroupDriver implements KeyspaceDuty {
   private final Set<Group<?, ?>> pending = new LinkedHashSet<>();
 
   private MemberList knownMembers = MemberList.EMPTY;
-  private List<Group<?, ?>> knownGroups = List.of();
+  private ChunkedMap<Long, Group<?, ?>> knownGroups = ChunkedMap.empty();
   private Set<NodeId> knownVoters = Set.of();
 
-  /// @param everywhere the groups on all members, except `cluster`; the same instance until they
-  ///   change
+  /// @param everywhere the groups on all members, except `cluster`, by number
   public GroupDriver(
       GroupHost node,
       ClusterState state,
       Group<ClusterState, ClusterAnswer> cluster,
-      Supplier<List<Group<?, ?>>> everywhere) {
+      Supplier<ChunkedMap<Long, Group<?, ?>>> everywhere) {
     this.node = node;
     this.state = state;
     this.cluster = cluster;
@@ -94,16 +93,17 @@ public final class GroupDriver implements KeyspaceDuty {
 
   @SuppressWarnings("ReferenceEquality") // the same instance until it changes
   private void noteChanges() {
-    List<Group<?, ?>> groups = everywhere.get();
+    ChunkedMap<Long, Group<?, ?>> groups = everywhere.get();
+    for (var change : groups.changesSince(knownGroups)) {
+      Optional.ofNullable(change.before()).ifPresent(pending::remove);
+      Optional.ofNullable(change.after()).ifPresent(pending::add);
+    }
+    knownGroups = groups;
     Set<NodeId> voters = state.placementSettings().voters();
-    boolean hasSameGoal = state.memberList() == knownMembers && voters.equals(knownVoters);
-    if (!hasSameGoal || groups != knownGroups) {
-      Set<Group<?, ?>> unchanged = hasSameGoal ? new HashSet<>(knownGroups) : Set.of();
+    if (state.memberList() != knownMembers || !voters.equals(knownVoters)) {
       knownVoters = voters;
       knownMembers = state.memberList();
-      knownGroups = groups;
-      pending.retainAll(new HashSet<>(groups));
-      groups.stream().filter(group -> !unchanged.contains(group)).forEach(pending::add);
+      pending.addAll(groups.values());
     }
   }
 

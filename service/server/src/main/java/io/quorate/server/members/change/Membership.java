@@ -13,6 +13,7 @@ import io.quorate.runtime.Outcome;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.ReplicaStatus;
 import io.quorate.runtime.event.EventNames;
+import io.quorate.server.cluster.ChunkedMap;
 import io.quorate.server.cluster.ClusterAnswer;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.Member;
@@ -82,7 +83,7 @@ import java.util.stream.Stream;
 public final class Membership {
   private final ClusterState state;
   private final Group<ClusterState, ClusterAnswer> cluster;
-  private final Supplier<List<Group<?, ?>>> keyspaces;
+  private final Supplier<ChunkedMap<Long, Group<?, ?>>> keyspaces;
   private final Rules rules;
   private final NodeId self;
 
@@ -136,7 +137,7 @@ public final class Membership {
   public Membership(
       ClusterState state,
       Group<ClusterState, ClusterAnswer> cluster,
-      Supplier<List<Group<?, ?>>> keyspaces,
+      Supplier<ChunkedMap<Long, Group<?, ?>>> keyspaces,
       Rules rules,
       GroupHost node,
       Scheduler scheduler,
@@ -226,7 +227,7 @@ public final class Membership {
 
   /// Whether a group still has this member, as far as this server knows.
   private boolean isInSomeGroup(NodeId member) {
-    return Stream.concat(keyspaces.get().stream(), Stream.of(cluster))
+    return Stream.concat(keyspaces.get().values().stream(), Stream.of(cluster))
         .anyMatch(group -> group.status().engine().configuration().isMember(member));
   }
 
@@ -357,7 +358,7 @@ public final class Membership {
               change,
               rules,
               cluster,
-              keyspaces,
+              () -> keyspaces.get().values(),
               names,
               scheduler,
               deadline,
@@ -413,7 +414,7 @@ public final class Membership {
   private MemberAnswer delays(Predicate<Group<?, ?>> reached) {
     List<Member> members = state.members();
     return new MemberAnswer.NotFollowed(
-        Stream.concat(keyspaces.get().stream(), Stream.of(cluster))
+        Stream.concat(keyspaces.get().values().stream(), Stream.of(cluster))
             .filter(reached.negate())
             .map(group ->
                 GroupDelay.of(
@@ -485,7 +486,7 @@ public final class Membership {
                 entry -> !entry.placement().isEverywhere() && entry.placement().isHeldBy(member))
             .map(entry -> "keyspace " + entry.name());
     Stream<String> own =
-        Stream.concat(keyspaces.get().stream(), Stream.of(cluster))
+        Stream.concat(keyspaces.get().values().stream(), Stream.of(cluster))
             .filter(group ->
                 state.limitsVotersOf(group.number())
                     && !hasReached(group, now -> !now.isVoter(member)))
@@ -540,7 +541,7 @@ public final class Membership {
   @SuppressWarnings("ReferenceEquality") // the same instance until it changes
   public void reconcile() {
     MemberList memberList = state.memberList();
-    List<Group<?, ?>> groups = keyspaces.get();
+    List<Group<?, ?>> groups = keyspaces.get().values();
     if (memberList != knownMembers) {
       knownMembers = memberList;
       memberList.members().forEach(this::locate);

@@ -94,10 +94,9 @@ public final class Readiness {
   }
 
   private List<NodeId> votersOf(KeyspaceEntry entry) {
-    return keyspaces.groupsEverywhere().stream()
-        .filter(group -> group.number() == entry.group())
-        .findFirst()
-        .orElse(cluster)
+    return keyspaces
+        .groupsEverywhere()
+        .getOrDefault(entry.group(), cluster)
         .status()
         .engine()
         .configuration()

@@ -280,7 +280,7 @@ class RequestActivityTest {
         .contains("received_bytes_total{keyspace=\"quiet\"} 7\n")
         .doesNotContain("invented");
     groups.remove("quiet");
-    activity.forgetDropped();
+    activity.forgetIfDropped("quiet");
     assertThat(metrics()).doesNotContain("quiet");
   }
 

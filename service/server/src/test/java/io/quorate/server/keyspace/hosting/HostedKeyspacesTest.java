@@ -50,6 +50,33 @@ class HostedKeyspacesTest {
   private Readiness readiness;
 
   @Test
+  void a_change_of_the_catalogue_concerns_only_its_keyspace() {
+    try (LiveNode node = LiveNode.open(LoneNode.settings(folder))) {
+      ClusterState state = new ClusterState();
+      HostedKeyspaces keyspaces = hostedBy(node, state);
+
+      int count = 200;
+      for (int i = 1; i <= count; i++) {
+        state.apply(
+            i,
+            new KeyspaceCommand.Create(
+                    "t" + i,
+                    Configuration.of(List.of(SELF)),
+                    EngineName.RAFT,
+                    Quota.of(0),
+                    count,
+                    false)
+                .encode());
+        keyspaces.reconcile();
+      }
+      state.apply(count + 1, new KeyspaceCommand.Drop("t7", OptionalLong.empty()).encode());
+      keyspaces.reconcile();
+      assertThat(keyspaces.byName().keySet()).isEqualTo(state.keyspaceNames());
+      assertThat(keyspaces.followedCount()).as("with the default keyspace").isEqualTo(count + 2);
+    }
+  }
+
+  @Test
   void a_failure_to_host_a_keyspace_repeats_on_the_next_attempt() {
     try (LiveNode node = LiveNode.open(LoneNode.settings(folder))) {
       ClusterState state = new ClusterState();

@@ -9,6 +9,7 @@ import io.quorate.runtime.Group;
 import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.event.EventNames;
+import io.quorate.server.cluster.ChunkedMap;
 import io.quorate.server.cluster.ClusterAnswer;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.Member;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -75,7 +77,12 @@ class MembershipTest {
     return new Membership(
         state,
         cluster,
-        groups,
+        () ->
+            ChunkedMap.from(
+                groups.get().stream()
+                    .collect(
+                        Collectors.<Group<?, ?>, Long, Group<?, ?>>toMap(
+                            Group::number, each -> each))),
         new Membership.Rules(true, 1, timeout, Duration.ofSeconds(1)),
         node,
         new NodeScheduler(node),
