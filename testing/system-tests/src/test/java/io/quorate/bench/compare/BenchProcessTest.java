@@ -250,6 +250,18 @@ class BenchProcessTest {
     assertThat(median(report.sides().getLast(), Metric.interruptedGroups)).isBetween(2.0, 6.0);
   }
 
+  @Test
+  @CampaignTest
+  void bench_tenants_adds_a_member_to_both_servers() throws Exception {
+    requireEtcd();
+    TenantComparison report = tenants("--workload grow --tenants 3 --seconds 1 --warm-up 0");
+
+    assertThat(report.sides()).extracting(TenantComparison.Side::tenants).containsExactly(3, 3);
+    assertThat(report.toRivals().getFirst().ratios())
+        .containsKeys(Metric.p99Millis, Metric.memberReadySeconds);
+    assertThat(median(report.sides().getFirst(), Metric.failedRequests)).isZero();
+  }
+
   private TenantComparison tenants(String options) throws IOException, InterruptedException {
     return Json.read(
         run("bench tenants --json --rounds 1 %s --dir %s".formatted(options, folder)),

@@ -135,6 +135,12 @@ public final class CompareCommand extends ComparisonCommand {
   private @Nullable Path zooKeeper;
 
   @Option(
+      names = "--zookeeper-port",
+      description =
+          Unstable.MARK + "send the workloads of --zookeeper to this build and to --baseline.")
+  private boolean usesZooKeeperPort;
+
+  @Option(
       names = "--fail-on-regression",
       description =
           "Exit with 1 if the CPU per request, the bytes written per put or txn, or the memory is clearly higher than on"
@@ -177,6 +183,9 @@ public final class CompareCommand extends ComparisonCommand {
           "--zookeeper and %s cannot be combined"
               .formatted(hasBaseline() ? "--baseline" : "--fail-on-regression"));
     }
+    if (usesZooKeeperPort && (!hasBaseline() || isSingleNode)) {
+      throw usageError("--zookeeper-port needs --baseline, and three nodes");
+    }
     if (zooKeeper != null && isSingleNode) {
       throw usageError("--zookeeper and --single-node cannot be combined");
     }
@@ -212,29 +221,34 @@ public final class CompareCommand extends ComparisonCommand {
 
   @Override
   Report compareIn(Path folder) throws IOException, InterruptedException {
-    if (zooKeeper == null) {
+    if (zooKeeper == null && !usesZooKeeperPort) {
       return super.compareIn(folder);
     }
-    if (ZooKeeperServers.version(zooKeeper).isEmpty()) {
+    if (zooKeeper != null && ZooKeeperServers.version(zooKeeper).isEmpty()) {
       throw usageError("--zookeeper %s has no file lib/zookeeper-VERSION.jar".formatted(zooKeeper));
     }
-    return compareWithZooKeeper(zooKeeper, folder);
+    return compareZooKeeperPorts(folder);
   }
 
-  private Comparison compareWithZooKeeper(Path installation, Path folder)
-      throws IOException, InterruptedException {
+  private Comparison compareZooKeeperPorts(Path folder) throws IOException, InterruptedException {
+    List<Contender> builds = quorates();
     long start = System.nanoTime();
-    ZooKeeperServers ours = ZooKeeperServers.ofQuorate(folder.resolve("quorate"));
+    ZooKeeperServers ours =
+        ZooKeeperServers.ofQuorate(builds.getFirst(), folder.resolve("quorate"));
     long between = System.nanoTime();
     ZooKeeperServers theirs =
-        ZooKeeperServers.ofZooKeeper(installation, folder.resolve("zookeeper"));
+        zooKeeper == null
+            ? ZooKeeperServers.ofQuorate(builds.getLast(), folder.resolve("baseline"))
+            : ZooKeeperServers.ofZooKeeper(zooKeeper, folder.resolve("zookeeper"));
     long end = System.nanoTime();
     List<Comparison.Result> results =
         new ZooKeeperComparison(ours, theirs, valueSize).measure(rounds, requests, warmUp);
-    return Comparison.of(
-        setting(ours.side(), theirs.side(), warmUp),
-        Comparison.StartUp.of(List.of((between - start) / 1e9), List.of((end - between) / 1e9)),
-        results);
+    Comparison comparison =
+        Comparison.of(
+            setting(ours.side(), theirs.side(), warmUp),
+            Comparison.StartUp.of(List.of((between - start) / 1e9), List.of((end - between) / 1e9)),
+            results);
+    return failOnRegression ? comparison.judged() : comparison;
   }
 
   @Override

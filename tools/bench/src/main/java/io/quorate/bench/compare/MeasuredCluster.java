@@ -124,6 +124,17 @@ final class MeasuredCluster {
     }
   }
 
+  /// Prepares a node that joins a cluster of [#startAfreshWithTls].
+  ServerProcess newMemberWithTls() {
+    ServerProcess plain = cluster.newMember();
+    try {
+      return cluster.replacementFor(
+          plain, KubernetesLoad.tlsFlags(cluster, plain, certificate()).toArray(String[]::new));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   private Path tlsFolder() {
     return folder.resolveSibling("tls");
   }

@@ -62,6 +62,8 @@ enum Metric {
   extractedMegabytes("extracting all keyspaces: the backup, MB", "%,.0f"),
   extractSeconds("  time, s", "%,.1f"),
   extractPeakMegabytes("  peak memory, MB", "%,.0f"),
+  longestMillis("longest latency, ms", "%,.0f"),
+  memberReadySeconds("the slowest member is ready after, s", "%,.1f"),
   putMillis("a put, ms", "%,.2f"),
   creationMillis("creating a keyspace and its first put, ms", "%,.1f"),
   creationInPuts("  divided by a put", "%,.1f"),
@@ -113,6 +115,10 @@ enum Metric {
               OF_ACTIVE_TENANTS.stream(),
               EnumSet.range(archiverCpuPercent, extractPeakMegabytes).stream())
           .toList();
+
+  /// The metrics of [PlannedWork].
+  static final List<Metric> OF_PLANNED_WORK =
+      List.of(p50Millis, p99Millis, longestMillis, memberReadySeconds, failedRequests);
 
   /// The metrics of [TenantStarts].
   static final List<Metric> OF_TENANT_STARTS =

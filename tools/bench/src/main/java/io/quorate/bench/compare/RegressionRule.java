@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// ratios is above 1.15 and their lower quartile is above 1, which means that we were worse in at
 /// least three of four rounds.
 ///
-/// Throughput and latency are not judged: on a shared machine they vary much more than costs.
+/// Throughput and latency are not judged: on a shared machine they vary much more than costs. The
+/// exception is the median of a single client of ZooKeeper's port, which leaves the machine idle.
 final class RegressionRule {
   static final int TOLERANCE_PERCENT = 15;
 
@@ -31,7 +32,7 @@ final class RegressionRule {
   /// Whether more rounds may change a verdict: the median of a cost is above half of the tolerance,
   /// and at least one round is within the tolerance.
   static boolean isInDoubt(Comparison.Result result) {
-    return costs(Workload.parse(result.workload())).stream()
+    return costs(result.workload()).stream()
         .flatMap(cost -> Stream.ofNullable(result.roundRatios().get(cost)))
         .anyMatch(ratio -> ratio.median() > DOUBT && ratio.min() <= LIMIT);
   }
@@ -39,7 +40,7 @@ final class RegressionRule {
   /// A verdict for each cost of a workload, and one about failed requests.
   static List<Verdict> judge(Comparison.Result result) {
     List<Verdict> verdicts = new ArrayList<>();
-    for (Metric cost : costs(Workload.parse(result.workload()))) {
+    for (Metric cost : costs(result.workload())) {
       Quantiles ratio = result.roundRatios().get(cost);
       verdicts.add(new Verdict(result.workload(), cost, ratio, ofRatio(ratio)));
     }
@@ -47,6 +48,12 @@ final class RegressionRule {
     Finding failures = ofFailures(result.ours().get(failed), result.theirs().get(failed));
     verdicts.add(new Verdict(result.workload(), failed, null, failures));
     return verdicts;
+  }
+
+  private static List<Metric> costs(String name) {
+    return ZooKeeperComparison.workload(name)
+        .map(each -> List.of(each.single() ? Metric.p50Millis : Metric.nodesCpuMicrosPerRequest))
+        .orElseGet(() -> costs(Workload.parse(name)));
   }
 
   /// Other workloads write almost nothing per request, so the ratio of their bytes is noise.

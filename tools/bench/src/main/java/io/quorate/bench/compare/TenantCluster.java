@@ -5,7 +5,7 @@ import java.util.Map;
 /// One cluster of a [TenantWorkload], with its clients. It sends no requests between the calls, so
 /// that the other clusters can be measured meanwhile.
 sealed interface TenantCluster extends AutoCloseable
-    permits ActiveTenants, ArchivedTenants, TenantStarts {
+    permits ActiveTenants, ArchivedTenants, PlannedWork, TenantStarts {
   /// Starts the cluster and creates its tenants.
   void start() throws InterruptedException;
 

@@ -83,10 +83,12 @@ final class TenantRun {
     }
   }
 
-  /// etcd and an archiver are only compared with our clusters of as many tenants.
+  /// etcd, an archiver and planned work are only compared between clusters of as many tenants.
   private List<Integer> tenantCountsOf(Contender contender) {
     Stream<Integer> fewest =
-        contender.isQuorate() && setting.workload() != TenantWorkload.ARCHIVE
+        contender.isQuorate()
+                && setting.workload() != TenantWorkload.ARCHIVE
+                && !setting.workload().isPlannedWork()
             ? Stream.of(setting.workload().fewestTenants())
             : Stream.empty();
     return Stream.concat(fewest, tenantCounts.stream()).distinct().sorted().toList();
@@ -104,9 +106,13 @@ final class TenantRun {
             .formatted(contender.side().name(), tenants, tenants == 1 ? "" : "s");
     Consumer<String> say = text -> progress.accept(name + text);
     TenantCluster cluster =
-        workload == TenantWorkload.STARTS
-            ? new TenantStarts(measured, tenants, setting.warmUpUpdates(), say)
-            : new ActiveTenants(measured, contender.isQuorate(), tenants, settings, say);
+        switch (workload) {
+          case STARTS -> new TenantStarts(measured, tenants, setting.warmUpUpdates(), say);
+          case RESTART, GROW ->
+              new PlannedWork(measured, contender.isQuorate(), tenants, settings, say);
+          case IDLE, ACTIVE, REFERENCE, BUSY, ARCHIVE ->
+              new ActiveTenants(measured, contender.isQuorate(), tenants, settings, say);
+        };
     if (cluster instanceof ActiveTenants active && contender.side().equals(ArchivedTenants.SIDE)) {
       cluster = new ArchivedTenants(active, folder.resolve("archiver-" + sides.size()), say);
     }
@@ -127,6 +133,10 @@ final class TenantRun {
   }
 
   private String summary(Map<Metric, Double> sample) {
+    if (setting.workload().isPlannedWork()) {
+      return "ready after %.1f s, p99 %,.1f ms"
+          .formatted(sample.get(Metric.memberReadySeconds), sample.get(Metric.p99Millis));
+    }
     return setting.workload() == TenantWorkload.STARTS
         ? "restart in %.1f s".formatted(sample.get(Metric.allWritableSeconds))
         : "%,.0f us of CPU per update, p99 %,.1f ms"

@@ -114,7 +114,7 @@ public final class TenantSetup implements AutoCloseable {
   }
 
   /// Repeats a change after temporary failures, which a new cluster on a busy machine has.
-  private static void send(Runnable change) {
+  static void send(Runnable change) {
     LocalCluster.await(
         "the setup of the tenants",
         () -> {

@@ -22,6 +22,10 @@ enum TenantWorkload {
   /// See [ArchivedTenants].
   ARCHIVE(300, "the workload reference, with and without an archiver", Metric.OF_ARCHIVED_TENANTS),
 
+  /// See [PlannedWork], also for the next one.
+  RESTART(300, "the workload active, while all nodes restart in turn", Metric.OF_PLANNED_WORK),
+  GROW(300, "the workload active, while a fourth node is added", Metric.OF_PLANNED_WORK),
+
   /// See [TenantStarts].
   STARTS(990, "three nodes, mTLS", Metric.OF_TENANT_STARTS);
 
@@ -67,6 +71,10 @@ enum TenantWorkload {
   /// Whether it runs in the reference deployment.
   boolean isReference() {
     return this == REFERENCE || this == ARCHIVE;
+  }
+
+  boolean isPlannedWork() {
+    return this == RESTART || this == GROW;
   }
 
   int members() {

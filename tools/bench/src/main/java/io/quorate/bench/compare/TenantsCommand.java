@@ -35,6 +35,9 @@ import picocli.CommandLine.Option;
       "",
       "busy adds a tenant to active that updates as fast as it can. The latency is that of the others.",
       "",
+      "restart stops and starts the nodes of active in turn, and grow adds a fourth. Each step takes"
+          + " --seconds, or until the node is ready. They start no cluster for one tenant.",
+      "",
       "starts measures the creation of a keyspace, the crash of a node that leads up to 100 active"
           + " keyspaces, and the restart of all nodes, next to an empty cluster and without etcd."
     },
@@ -57,7 +60,7 @@ public final class TenantsCommand extends ComparisonCommand {
       paramLabel = "NAME",
       description =
           Unstable.MARK
-              + "idle, active, reference, archive, busy or starts (default: ${DEFAULT-VALUE}).")
+              + "idle, active, reference, archive, busy, restart, grow or starts (default: ${DEFAULT-VALUE}).")
   private String workloadName = "idle";
 
   @Option(
@@ -66,7 +69,7 @@ public final class TenantsCommand extends ComparisonCommand {
       split = ",",
       description =
           "Numbers of tenants; only one for idle (default: 100 for idle, 300 for active,"
-              + " reference and archive, 999 for busy, 990 for starts).")
+              + " reference, archive, restart and grow, 999 for busy, 990 for starts).")
   private @Nullable List<Integer> tenants;
 
   @Option(
@@ -143,6 +146,7 @@ public final class TenantsCommand extends ComparisonCommand {
       case IDLE -> List.of("--rounds", "--warm-up", "--memory", "--alone", "--cpu-limit");
       case ACTIVE, REFERENCE, BUSY -> List.of();
       case ARCHIVE -> List.of("--baseline", "--engines", "--etcd", "--alone", "--cpu-limit");
+      case RESTART, GROW -> List.of("--cpu-limit");
       case STARTS -> List.of("--seconds", "--etcd", "--cpu-limit");
     };
   }

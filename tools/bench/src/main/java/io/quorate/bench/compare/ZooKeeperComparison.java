@@ -3,15 +3,18 @@ package io.quorate.bench.compare;
 import io.quorate.bench.load.LoadReport;
 import io.quorate.bench.load.ZooKeeperLoad;
 import io.quorate.bench.load.ZooKeeperLoad.Request;
+import io.quorate.client.Endpoint;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
-/// Compares this server with ZooKeeper, both with ZooKeeper's protocol. The load comes from this
-/// process.
+/// Compares this server with ZooKeeper or with another build, both with ZooKeeper's protocol. The
+/// load comes from this process.
 final class ZooKeeperComparison {
   private static final List<Workload> WORKLOADS =
       List.of(
@@ -21,7 +24,7 @@ final class ZooKeeperComparison {
           new Workload(Request.setData.name(), true));
 
   /// A round ends when its servers have been idle for so long.
-  private static final Duration IDLE = Duration.ofMillis(500);
+  private static final Duration IDLE = Duration.ofMillis(200);
 
   private final ZooKeeperServers ours;
   private final ZooKeeperServers theirs;
@@ -31,6 +34,11 @@ final class ZooKeeperComparison {
     this.ours = ours;
     this.theirs = theirs;
     this.valueSize = valueSize;
+  }
+
+  /// The workload of this name, if it is one of this comparison.
+  static Optional<Workload> workload(String name) {
+    return WORKLOADS.stream().filter(each -> each.name().equals(name)).findFirst();
   }
 
   /// @param requests in each round
@@ -48,8 +56,11 @@ final class ZooKeeperComparison {
       List<Map<Metric, Double>> ourRounds = new ArrayList<>();
       List<Map<Metric, Double>> theirRounds = new ArrayList<>();
       for (int i = 0; i < rounds; i++) {
-        ourRounds.add(round(ours, workload, workload.requests(requests)));
-        theirRounds.add(round(theirs, workload, workload.requests(requests)));
+        Rounds.inTurns(
+            i + 1,
+            List.of(
+                () -> ourRounds.add(round(ours, workload, workload.requests(requests))),
+                () -> theirRounds.add(round(theirs, workload, workload.requests(requests)))));
       }
       results.add(Comparison.Result.of(workload, ourRounds, theirRounds));
     }
@@ -62,10 +73,26 @@ final class ZooKeeperComparison {
     }
   }
 
+  /// A follower forwards each write, so the latency at one server would depend on the election. A
+  /// single client therefore visits each server, and the round has the mean of their figures.
   private Map<Metric, Double> round(ZooKeeperServers servers, Workload workload, long requests)
-      throws IOException, InterruptedException {
-    try (ZooKeeperLoad load =
-        new ZooKeeperLoad(servers.endpoints(), workload.connections(), valueSize)) {
+      throws InterruptedException {
+    List<List<Endpoint>> visits =
+        workload.single()
+            ? servers.endpoints().stream().map(List::of).toList()
+            : List.of(servers.endpoints());
+    Map<Metric, Double> mean = new EnumMap<>(Metric.class);
+    for (List<Endpoint> endpoints : visits) {
+      visit(servers, endpoints, workload, Math.ceilDiv(requests, visits.size()))
+          .forEach((metric, value) -> mean.merge(metric, value / visits.size(), Double::sum));
+    }
+    return mean;
+  }
+
+  private Map<Metric, Double> visit(
+      ZooKeeperServers servers, List<Endpoint> endpoints, Workload workload, long requests)
+      throws InterruptedException {
+    try (ZooKeeperLoad load = new ZooKeeperLoad(endpoints, workload.connections(), valueSize)) {
       Duration before = servers.processorTime();
       ThreadTime threadsBefore = ThreadTime.of(ThreadTime.Kind.NODE, servers.nodes());
       LoadReport report =
@@ -85,7 +112,10 @@ final class ZooKeeperComparison {
       ThreadTime.of(ThreadTime.Kind.NODE, servers.nodes())
           .putCostSince(threadsBefore, requests, Metric.nodeThreadsCpuMicrosPerRequest, sample);
       sample.put(Metric.clientCpuMicrosPerRequest, report.clientCpuMicrosPerRequest());
+      sample.put(Metric.failedRequests, (double) report.failed());
       return sample;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.quorate.bench.compare;
 
 import io.quorate.bench.load.ZooKeeperLoad;
-import io.quorate.cli.process.Quorate;
 import io.quorate.cli.process.ZooKeeperMain;
 import io.quorate.client.Endpoint;
 import io.quorate.testkit.LocalCluster;
@@ -43,17 +42,16 @@ record ZooKeeperServers(ComparedServer side, List<ServerProcess> nodes, List<End
     }
   }
 
-  static ZooKeeperServers ofQuorate(Path folder) throws IOException {
+  static ZooKeeperServers ofQuorate(Contender build, Path folder) throws IOException {
+    List<String> flags = Stream.concat(TIMEOUTS.stream(), build.flags().stream()).toList();
     LocalCluster cluster =
-        new LocalCluster(Files.createDirectories(folder), SIZE, Quorate.server(), TIMEOUTS);
+        new LocalCluster(Files.createDirectories(folder), SIZE, build.command(), flags);
     List<Endpoint> endpoints =
         LocalCluster.freePorts(SIZE).stream().map(port -> new Endpoint("127.0.0.1", port)).toList();
     for (int i = 0; i < SIZE; i++) {
       cluster.withFlags(cluster.nodes().get(i), "--zookeeper-listen=" + endpoints.get(i));
     }
-    return new ZooKeeperServers(
-            new ComparedServer("Quorate", Quorate.version()), cluster.nodes(), endpoints)
-        .start();
+    return new ZooKeeperServers(build.side(), cluster.nodes(), endpoints).start();
   }
 
   /// @param installation the folder of an unpacked release of ZooKeeper

@@ -105,7 +105,13 @@ public final class KubernetesLoad implements AutoCloseable {
 
   /// Adds the clients of a member, with a watcher for each tenant. May be called during updates.
   public void connect(Endpoint member) {
-    EtcdClient shared = EtcdClient.of(member, TIMEOUT);
+    connectToAny(List.of(member));
+  }
+
+  /// As [#connect], with a shared client that turns to another of these members when it has to.
+  public void connectToAny(List<Endpoint> endpoints) {
+    Endpoint member = endpoints.getFirst();
+    EtcdClient shared = EtcdClient.of(endpoints, TIMEOUT);
     members.add(
         new Member(
             shared,
@@ -228,10 +234,7 @@ public final class KubernetesLoad implements AutoCloseable {
     } catch (TlsFileException e) {
       throw new IOException(e.getMessage(), e);
     }
-    String members =
-        cluster.nodes().stream()
-            .map(node -> node.name() + "=" + securePeerUrl(node))
-            .collect(Collectors.joining(","));
+
     List<Endpoint> endpoints = new ArrayList<>();
     for (ServerProcess node : cluster.nodes()) {
       Endpoint secure =
@@ -241,18 +244,30 @@ public final class KubernetesLoad implements AutoCloseable {
       String clientUrls = "http://%s,%s".formatted(node.endpoint(), secure);
       flags.add("--listen-client-urls=" + clientUrls);
       flags.add("--advertise-client-urls=" + clientUrls);
-      flags.add("--listen-peer-urls=" + securePeerUrl(node));
-      flags.add("--initial-advertise-peer-urls=" + securePeerUrl(node));
-      flags.add("--initial-cluster=" + members);
-      for (String port : List.of("--", "--peer-")) {
-        flags.add(port + "cert-file=" + files.certificate());
-        flags.add(port + "key-file=" + files.key());
-        flags.add(port + "trusted-ca-file=" + files.certificate());
-        flags.add(port + "client-cert-auth");
-      }
+      flags.addAll(tlsFlags(cluster, node, files));
       cluster.withFlags(node, flags.toArray(String[]::new));
     }
     return endpoints;
+  }
+
+  /// The flags that give a node its certificates, and mTLS with the other nodes.
+  public static List<String> tlsFlags(
+      LocalCluster cluster, ServerProcess node, KeyPairFiles files) {
+    String members =
+        cluster.nodes().stream()
+            .map(each -> each.name() + "=" + securePeerUrl(each))
+            .collect(Collectors.joining(","));
+    List<String> flags = new ArrayList<>();
+    flags.add("--listen-peer-urls=" + securePeerUrl(node));
+    flags.add("--initial-advertise-peer-urls=" + securePeerUrl(node));
+    flags.add("--initial-cluster=" + members);
+    for (String port : List.of("--", "--peer-")) {
+      flags.add(port + "cert-file=" + files.certificate());
+      flags.add(port + "key-file=" + files.key());
+      flags.add(port + "trusted-ca-file=" + files.certificate());
+      flags.add(port + "client-cert-auth");
+    }
+    return flags;
   }
 
   /// The certificate of servers and clients. The first call creates it.
@@ -260,7 +275,7 @@ public final class KubernetesLoad implements AutoCloseable {
     return SelfSigned.in(folder, List.of("127.0.0.1"), 1);
   }
 
-  private static String securePeerUrl(ServerProcess node) {
+  public static String securePeerUrl(ServerProcess node) {
     return node.peerUrl().replace("http:", "https:");
   }
 

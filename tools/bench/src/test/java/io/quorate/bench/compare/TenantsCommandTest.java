@@ -14,7 +14,7 @@ class TenantsCommandTest {
       delimiter = '|',
       textBlock =
           """
-          --workload=quiet                             | expected idle, active, reference, busy, archive, starts
+          --workload=quiet                             | expected idle, active, reference, busy, archive, restart, grow, starts
           --tenants=0                                  | --tenants 0 is too small
           --tenants=2,3                                | --workload idle takes one number
           --cpu-limit=2                                | --cpu-limit does not apply to --workload idle
