@@ -1,6 +1,9 @@
 package io.quorate.app;
 
+import io.quorate.bench.load.Concurrently;
 import io.quorate.bench.load.KubernetesLoad;
+import io.quorate.bench.load.LoadLoop;
+import io.quorate.bench.load.Tenant;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.system.Child;
 import io.quorate.cli.CommandFailedException;
@@ -56,6 +59,9 @@ final class AotCacheCommand extends Subcommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int VALUE_SIZE = 256;
   private static final int UPDATES = 2_000;
+  private static final int TENANTS = 60;
+  private static final Duration UPDATE_INTERVAL = Duration.ofMillis(20);
+  private static final Duration ABSENCE = Duration.ofSeconds(2);
   private static final int LEASED = 10_000;
   private static final String PREFIX = "leased/";
 
@@ -70,14 +76,10 @@ final class AotCacheCommand extends Subcommand {
       ServerProcess recorded = cluster.nodes().getFirst();
 
       for (ServerProcess node : cluster.others(recorded)) {
-        others.add(EtcdServer.start(ServerOptions.parse(node.flags())));
+        others.add(startHere(node));
       }
       others.forEach(server -> server.ready().join());
-      try (KubernetesLoad load = new KubernetesLoad(secure.subList(1, NODES))) {
-        load.warmUp(UPDATES / 4); // so that it loads a snapshot, as at a restart
-      }
-      recorded.start();
-      cluster.awaitReady(recorded);
+      trainRestarts(cluster, secure, others);
       for (int role = 0; role < 2; role++) {
         moveLeader(cluster, role == 0 ? cluster.nodes().getLast() : recorded);
         train(recorded.endpoint(), secure);
@@ -92,6 +94,47 @@ final class AotCacheCommand extends Subcommand {
     } finally {
       others.forEach(EtcdServer::close);
       LocalCluster.delete(folder);
+    }
+  }
+
+  private static EtcdServer startHere(ServerProcess node) {
+    return EtcdServer.start(ServerOptions.parse(node.flags()));
+  }
+
+  /// Starts the recorded member as in a rolling restart: it replays its log, catches up, and then
+  /// takes over from the next member. Code that was optimised without these branches would be
+  /// discarded just when the cluster is short of a member.
+  private static void trainRestarts(
+      LocalCluster cluster, List<Endpoint> secure, List<EtcdServer> others)
+      throws InterruptedException {
+    ServerProcess recorded = cluster.nodes().getFirst();
+    List<Tenant> tenants = Tenant.numbered(TENANTS, Tenant.Access.KEYSPACE);
+    try (KubernetesLoad load = KubernetesLoad.ofTenants(tenants)) {
+      try (EtcdServer earlierRun = startHere(recorded);
+          EtcdClient client = EtcdClient.of(secure.get(1), TIMEOUT)) {
+        earlierRun.ready().join();
+        Concurrently.forEach(tenants, tenant -> client.createKeyspace(tenant.name()));
+        load.connect(secure.get(1));
+        load.warmUp(UPDATES / 4);
+      }
+      load.warmUp(UPDATES / 8);
+      try (KubernetesLoad single = new KubernetesLoad(secure.subList(1, NODES))) {
+        single.warmUp(UPDATES / 4); // so that it also loads a snapshot
+      }
+      recorded.start();
+      cluster.awaitReady(recorded);
+      load.connect(secure.getFirst());
+      load.warmUp(UPDATES / 4); // a method has no profile during its first calls
+      LoadLoop updates =
+          load.start(Long.MAX_VALUE, UPDATE_INTERVAL.toNanos(), new LoadLoop.Tally());
+      try {
+        others.removeLast().close();
+        Thread.sleep(ABSENCE);
+        others.add(startHere(cluster.nodes().getLast()));
+        others.getLast().ready().join();
+      } finally {
+        updates.stop().await();
+      }
     }
   }
 
