@@ -225,20 +225,20 @@ public final class Group<S extends StateMachine<R>, R> {
     return placement.bestFirst(number(), replica.transferCandidates());
   }
 
-  /// Begins to transfer the leadership to a warm voter that is as healthy as this node and leads at
-  /// least two groups fewer. To be called on the node's thread.
+  /// Begins to transfer the leadership to a voter that has caught up, is as healthy as this node
+  /// and leads at least two groups fewer. To be called on the node's thread.
   ///
   /// @param leaderships the number of groups that each node leads
-  /// @return whether there is such a voter
+  /// @return that voter, if there is one
   @API(status = INTERNAL)
-  public boolean transferToLessBusy(Map<NodeId, Integer> leaderships) {
+  public Optional<NodeId> transferToLessBusy(Map<NodeId, Integer> leaderships) {
     Optional<NodeId> target =
         placement.chooseLessBusy(number(), replica.transferCandidates(), leaderships);
     if (target.isPresent()) {
       replica.transferLeadershipTo(target.get());
       context.wakeUp();
     }
-    return target.isPresent();
+    return target;
   }
 
   /// The memory of the applied entries that this replica holds. To be called on the node's thread.

@@ -79,6 +79,9 @@ public interface GroupHost {
   /// regularly while there are any, since they can still win elections.
   void evacuate();
 
+  /// Begins to give away the leaderships that this node has now, a few at a time.
+  void beginHandOver();
+
   @SuppressWarnings("exports") // for the server
   DiskMonitor diskMonitor();
 

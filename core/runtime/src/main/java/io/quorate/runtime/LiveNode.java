@@ -13,6 +13,7 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.event.EventNames;
 import io.quorate.runtime.event.NodeEvents;
+import io.quorate.runtime.node.HandOver;
 import io.quorate.runtime.node.Node;
 import io.quorate.runtime.node.PeerConnections;
 import io.quorate.runtime.observation.Observations;
@@ -59,7 +60,7 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   /// How long a stop waits for the disk.
   private static final Duration STOP_MAX = Duration.ofSeconds(10);
 
-  private static final Duration HAND_OVER_PAUSE = Duration.ofMillis(1);
+  private static final Duration HAND_OVER_PAUSE = Duration.ofMillis(5);
 
   /// The identity of a node, its addresses and its directory.
   ///
@@ -549,6 +550,14 @@ public final class LiveNode implements GroupHost, AutoCloseable {
 
   @Override
   @API(status = INTERNAL)
+  public void beginHandOver() {
+    driver.onLoop(() -> {
+      var _ = node.handOver();
+    });
+  }
+
+  @Override
+  @API(status = INTERNAL)
   @SuppressWarnings("exports") // for the server
   public DiskMonitor diskMonitor() {
     return node.diskMonitor(this::now);
@@ -647,14 +656,17 @@ public final class LiveNode implements GroupHost, AutoCloseable {
     return driver.removal.copy();
   }
 
-  /// Transfers the leadership of the groups that this node leads, and waits for that, an election
-  /// timeout at most. If this is called before [#close], clients do not have to wait for an
-  /// election.
+  /// Transfers the leadership of the groups that this node leads, a few at a time, and waits for
+  /// that. The last transfer begins within four seconds, and takes an election timeout at most. If
+  /// this is called before [#close], clients do not have to wait for an election.
   public void handOver() {
     long deadline =
-        System.nanoTime() + settings.options.engineOptions().electionTimeout().toNanos();
+        System.nanoTime()
+            + HandOver.PACED_MAX.toNanos()
+            + settings.options.engineOptions().electionTimeout().toNanos();
     BooleanSupplier underWay = loop.call(() -> driver.isStopped() ? () -> false : node.handOver());
-    while (loop.call(underWay::getAsBoolean) && System.nanoTime() - deadline < 0) {
+    while (loop.call(() -> !driver.isStopped() && underWay.getAsBoolean())
+        && System.nanoTime() - deadline < 0) {
       LockSupport.parkNanos(HAND_OVER_PAUSE.toNanos());
     }
   }

@@ -152,9 +152,9 @@ class LeaderPlacementTest {
   }
 
   @Test
-  void leaderships_are_not_spread_to_a_voter_that_is_warming_up() {
+  void leaderships_are_not_spread_to_a_voter_that_has_just_started() {
     TestNode leader = leaderSince(WARM_UP);
-    assertThat(restart(leader, TWO).group().transferToLessBusy(Map.of(SELF, 2))).isTrue();
+    assertThat(restart(leader, TWO).group().transferToLessBusy(Map.of(SELF, 2))).contains(THREE);
     assertThat(asked(leader, INTERVAL, NodeHealth.DEFAULT)).containsOnly(THREE);
   }
 

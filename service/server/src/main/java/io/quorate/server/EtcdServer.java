@@ -122,6 +122,7 @@ public final class EtcdServer implements AutoCloseable {
   private final long extraFiles;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
+  private final CompletableFuture<Void> dismissal;
   private final CompletableFuture<Void> removal = new CompletableFuture<>();
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   private volatile boolean closing;
@@ -234,6 +235,7 @@ public final class EtcdServer implements AutoCloseable {
     try {
       awaitReplay();
       handle.loop().call(() -> runOrFail(() -> divideFiles(loops)));
+      holdClientsWhileCatchingUp();
       openPorts(bounds);
     } catch (IOException | RuntimeException e) {
       ports.close();
@@ -243,7 +245,7 @@ public final class EtcdServer implements AutoCloseable {
     // Loops that have ended before are noticed, too. A failed start ends them itself.
     stopIfLoopEnds(clientLoops);
     stopIfLoopEnds(handle.loop().eventLoopGroup());
-    var _ = drained.thenRunAsync(this::dismissClients, Thread::startVirtualThread);
+    this.dismissal = drained.thenRunAsync(this::dismissAfterDrain, Thread::startVirtualThread);
     repeat(FILE_COUNT_INTERVAL, () -> divideFiles(loops));
     repeat(options.watchProgressInterval(), services.watches()::reportProgress);
     repeat(RequestActivity.LOG_INTERVAL, () -> core.calls().activity().flushLog(logWriters));
@@ -288,6 +290,16 @@ public final class EtcdServer implements AutoCloseable {
                 .map(group -> group.query(Consistency.SERIALIZABLE, _ -> true))
                 .toArray(CompletableFuture<?>[]::new))
         .join();
+  }
+
+  /// Clients that know several members would send a part of their requests here at once, where they
+  /// would wait. A founder's first start has nothing to catch up with.
+  private void holdClientsWhileCatchingUp() {
+    if (!node.localMember().founder() || core.clusterState().members().size() > 1) {
+      CompletableFuture<Void> caughtUp = new CompletableFuture<>();
+      ports.holdClientsUntil(caughtUp);
+      core.members().readiness().afterCatchingUp(() -> caughtUp.complete(null));
+    }
   }
 
   private void openPorts(ServerLimits bounds) throws IOException {
@@ -462,8 +474,10 @@ public final class EtcdServer implements AutoCloseable {
   @Override
   public void close() {
     if (!closing) {
-      if (!failure.isDone() && core.members().servesBesideOthers()) {
-        ports.dismissInTurn();
+      if (drained.isDone()) {
+        dismissal.exceptionally(_ -> null).join();
+      } else if (!failure.isDone() && core.members().servesBesideOthers()) {
+        leaveInTurn();
       }
       closing = true;
       core.announceStop();
@@ -477,6 +491,21 @@ public final class EtcdServer implements AutoCloseable {
     ports.close();
     core.calls().activity().flushLog(Runnable::run);
     stopThreads();
+  }
+
+  /// Passes connections, leaderships and streams to the other members, at a pace that they can
+  /// take.
+  private void leaveInTurn() {
+    ports.dismissInTurn();
+    core.beginHandOver();
+    core.calls().clientStreams().endInTurn();
+  }
+
+  /// A removed member cannot serve new calls, so only its streams can leave in turn.
+  private void dismissAfterDrain() {
+    var _ = Thread.startVirtualThread(ports::drain);
+    core.calls().clientStreams().endInTurn();
+    dismissClients();
   }
 
   /// Lets open requests finish, and sends the clients to other members.

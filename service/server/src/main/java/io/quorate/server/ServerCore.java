@@ -117,6 +117,12 @@ public final class ServerCore {
     members.announceStop();
   }
 
+  /// Announces the stop, and begins to give away the leaderships. Thread-safe.
+  public void beginHandOver() {
+    announceStop();
+    server.node().beginHandOver();
+  }
+
   /// Creates the service that answers servers without data.
   public JoinService joinService(JoinService.Dialer dialer) {
     return new JoinService(

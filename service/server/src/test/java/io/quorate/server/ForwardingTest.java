@@ -16,6 +16,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
 import io.quorate.api.etcd.AuthEnableRequest;
 import io.quorate.api.etcd.AuthGrpc;
 import io.quorate.api.etcd.AuthUserAddRequest;
@@ -32,6 +33,7 @@ import io.quorate.api.etcd.RangeResponse;
 import io.quorate.api.etcd.WatchCreateRequest;
 import io.quorate.api.etcd.WatchGrpc;
 import io.quorate.api.etcd.WatchRequest;
+import io.quorate.api.etcd.WatchResponse;
 import io.quorate.api.lock.LockGrpc;
 import io.quorate.api.lock.LockRequest;
 import io.quorate.bytes.system.Age;
@@ -164,6 +166,57 @@ class ForwardingTest {
     } finally {
       clients.forEach(ManagedChannel::shutdownNow);
     }
+  }
+
+  @Test
+  void a_stopping_member_ends_its_streams_in_turn(@TempDir Path folder) throws Exception {
+    try (PlacedCluster own = new PlacedCluster(3, folder)) {
+      ManagedChannel client =
+          Channels.to("127.0.0.1:" + own.endpoint(0).port()).usePlaintext().build();
+      try {
+        CountDownLatch created = new CountDownLatch(300);
+        CountDownLatch ended = new CountDownLatch(300);
+        for (int i = 0; i < 300; i++) {
+          watch(client, created, ended);
+        }
+        assertThat(created.await(1, TimeUnit.MINUTES)).isTrue();
+        long begun = System.nanoTime();
+
+        var stopped =
+            CompletableFuture.runAsync(own.server(0).server()::close, Thread::startVirtualThread);
+
+        assertThat(ended.await(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(Duration.ofNanos(System.nanoTime() - begun))
+            .isGreaterThan(Duration.ofMillis(290 * 5));
+        stopped.join();
+      } finally {
+        client.shutdownNow();
+      }
+    }
+  }
+
+  private static void watch(ManagedChannel client, CountDownLatch created, CountDownLatch ended) {
+    StreamObserver<WatchResponse> responses =
+        new StreamObserver<>() {
+          @Override
+          public void onNext(WatchResponse response) {
+            created.countDown();
+          }
+
+          @Override
+          public void onError(Throwable error) {
+            ended.countDown();
+          }
+
+          @Override
+          public void onCompleted() {}
+        };
+    WatchGrpc.newStub(client)
+        .watch(responses)
+        .onNext(
+            WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("k")))
+                .build());
   }
 
   @Test

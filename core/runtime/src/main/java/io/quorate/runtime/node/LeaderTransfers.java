@@ -1,10 +1,9 @@
 package io.quorate.runtime.node;
 
+import io.quorate.protocol.NodeId;
 import io.quorate.runtime.peer.LeaderPlacement;
 import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.replica.Replica;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /// Transfers the leaderships of a node's replicas as its [LeaderPlacement] decides.
@@ -14,15 +13,23 @@ final class LeaderTransfers {
   private final NodeContext context;
   private final LeaderPlacement placement;
   private final Replicas replicas;
+  private final HandOver handOver;
+  private long checkPeersAt;
 
   LeaderTransfers(NodeContext context, LeaderPlacement placement, Replicas replicas) {
     this.context = context;
     this.placement = placement;
     this.replicas = replicas;
+    this.handOver = new HandOver(context, placement, replicas);
   }
 
-  /// Transfers leaderships to healthier nodes, if that is due.
+  /// Begins the transfers that are due.
   void run(long now) {
+    handOver.run(now);
+    if (now >= checkPeersAt) {
+      checkPeersAt = now + context.electionTimeoutNanos();
+      placement.checkStartedPeers(this::hasCaughtUp);
+    }
     if (placement.run(now)) {
       for (Replica<?, ?> replica : replicas.all()) {
         placement
@@ -30,6 +37,19 @@ final class LeaderTransfers {
             .ifPresent(replica::transferLeadershipTo);
       }
     }
+  }
+
+  /// Whether a peer could take over each of its groups that this node could transfer at all.
+  private boolean hasCaughtUp(NodeId peer) {
+    return replicas.all().stream()
+        .filter(replica -> replica.status().engine().configuration().isVoter(peer))
+        .map(Replica::transferCandidates)
+        .allMatch(candidates -> candidates.isEmpty() || candidates.contains(peer));
+  }
+
+  /// When [#run] has something to do next, at the latest.
+  long nextDeadline() {
+    return Math.min(handOver.nextDeadline(), placement.nextDeadline());
   }
 
   /// See [io.quorate.runtime.GroupHost#evacuate].
@@ -47,17 +67,7 @@ final class LeaderTransfers {
 
   /// See [Node#handOver].
   BooleanSupplier handOver() {
-    List<Replica<?, ?>> handedOver = new ArrayList<>();
-    for (Replica<?, ?> replica : replicas.all()) {
-      placement.bestFirst(replica.group(), replica.transferCandidates()).stream()
-          .filter(placement::hasRoom)
-          .findFirst()
-          .ifPresent(candidate -> {
-            replica.transferLeadershipTo(candidate);
-            handedOver.add(replica);
-          });
-    }
-    context.wakeUp();
-    return () -> handedOver.stream().anyMatch(replica -> replica.mayFollow(context.self()));
+    handOver.begin();
+    return handOver::isUnderWay;
   }
 }

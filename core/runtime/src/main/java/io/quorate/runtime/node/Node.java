@@ -475,7 +475,7 @@ public final class Node {
     long deadline =
         Math.min(
             fileChecks.run(now),
-            Math.min(peers.heartbeats().nextDeadline(), peers.placement().nextDeadline()));
+            Math.min(peers.heartbeats().nextDeadline(), transfers.nextDeadline()));
     scheduler.runMaintenance();
     deadline = Math.min(deadline, Math.min(registers.run(now), upgradeDeadline));
     deadline = Math.min(deadline, sharedParts.elections().nextDeadline());
@@ -667,8 +667,8 @@ public final class Node {
     inbox.onMemberNotice(listener);
   }
 
-  /// Transfers the leadership of the groups that this node leads, as far as another voter could
-  /// take over at once.
+  /// Begins to [transfer][HandOver] the leadership of the groups that this node leads, as far as
+  /// another voter could take over at once.
   ///
   /// @return whether one of these groups has no other leader yet; to be asked on the node's thread
   public BooleanSupplier handOver() {

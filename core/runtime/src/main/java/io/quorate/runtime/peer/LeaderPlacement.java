@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when a leadership moves to a healthier node (Raft thesis §3.10): to a node that its
@@ -27,8 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// decides who may lead.
 ///
 /// A node that has restarted beside a warm leader is slow until the JIT compilers have caught up.
-/// During that warm-up it gets a leadership only if the leader has to give it up and no warm voter
-/// can take it. Elections ignore the warm-up.
+/// During that warm-up its priority attracts no leadership, and a leader that has to give up
+/// prefers a warm voter. It gets its share of many leaderships as soon as it has caught up, or they
+/// would pile up in a rolling restart. Elections ignore the warm-up.
 ///
 /// Owned by the node's thread.
 public final class LeaderPlacement {
@@ -66,6 +68,9 @@ public final class LeaderPlacement {
   /// When the peers' warm-ups end. A peer that started while this node was warming up has no entry:
   /// it is hardly slower than this node.
   private final Map<NodeId, Long> warmAt = new TreeMap<>();
+
+  /// When the peers have started that are still catching up.
+  private final Map<NodeId, Long> catchingUpSince = new TreeMap<>();
 
   private NodeHealth ownHealth;
 
@@ -117,10 +122,24 @@ public final class LeaderPlacement {
 
   /// Another run of a peer's process has begun.
   void started(NodeId peer, long now) {
+    catchingUpSince.put(peer, now);
     long warmUpNanos = WARM_UP_TIMEOUTS * timeoutNanos;
     if (now >= warmUpNanos) {
       warmAt.put(peer, now + warmUpNanos);
     }
+  }
+
+  /// Asks whether the peers that have started have caught up. The first answers would still
+  /// describe a peer's former run. A group that never catches up holds a peer back only during the
+  /// warm-up.
+  public void checkStartedPeers(Predicate<NodeId> hasCaughtUp) {
+    catchingUpSince
+        .entrySet()
+        .removeIf(peer -> {
+          long timeouts = (context.now() - peer.getValue()) / timeoutNanos;
+          return timeouts >= WARM_UP_TIMEOUTS
+              || (timeouts >= HEALTHIER_TIMEOUTS && hasCaughtUp.test(peer.getKey()));
+        });
   }
 
   // ---- what is known
@@ -293,7 +312,8 @@ public final class LeaderPlacement {
     int most = leaderships.getOrDefault(context.self(), 0) - 2;
     Optional<NodeId> target =
         candidates.stream()
-            .filter(candidate -> !isPaused(group, candidate) && isWarm(candidate))
+            .filter(
+                candidate -> !isPaused(group, candidate) && !catchingUpSince.containsKey(candidate))
             .filter(candidate -> fitness.of(group, candidate) == Fitness.FIT)
             .filter(candidate ->
                 of(candidate).equals(ownHealth) && leaderships.getOrDefault(candidate, 0) <= most)

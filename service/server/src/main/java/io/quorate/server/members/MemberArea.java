@@ -51,6 +51,7 @@ public final class MemberArea {
   private final Membership membership;
   private final PlacementRounds planning;
   private final ZonePublisher zone;
+  private boolean wasDraining;
 
   /// @param newIds generates ids for members; see [Membership]
   public MemberArea(
@@ -175,6 +176,16 @@ public final class MemberArea {
         server.node().now(), ClusterState.supportsPlacement(version), supportsBroadcasts());
     growth.reconcile(supportsBroadcasts());
     zone.reconcile(version);
+    handOverIfDraining();
+  }
+
+  /// Only once, since a leader priority may bring the leaderships back.
+  private void handOverIfDraining() {
+    boolean isDraining = server.state().isDraining(server.self().value());
+    if (isDraining && !wasDraining) {
+      server.node().beginHandOver();
+    }
+    wasDraining = isDraining;
   }
 
   /// Chooses the members for a new keyspace.

@@ -18,6 +18,7 @@ import io.quorate.server.port.http.HttpLimits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /// A port for clients or for monitoring. Serves gRPC, JSON and pages on the same address, also on
@@ -72,6 +73,7 @@ public final class ClientPort implements ServerPort {
   /// Opens the port.
   ///
   /// @param attributes what the calls of a connection know about its client
+  /// @param admission see [PortNegotiator]
   /// @param http handles the requests that are no calls of gRPC
   /// @throws IOException if the port cannot listen on its address
   static ClientPort open(
@@ -81,6 +83,7 @@ public final class ClientPort implements ServerPort {
       CallCounts calls,
       GrpcMethods methods,
       Function<Channel, Attributes> attributes,
+      CompletableFuture<?> admission,
       HttpConnections http)
       throws IOException {
     GrpcConnections grpc =
@@ -91,7 +94,8 @@ public final class ClientPort implements ServerPort {
             .group(loops)
             .channelFactory(listener.channels())
             .childHandler(
-                new PortNegotiator(listener.tls(), limits.handshakeTimeout(), grpc, http));
+                new PortNegotiator(
+                    listener.tls(), limits.handshakeTimeout(), admission, grpc, http));
     if (listener.address() instanceof InetSocketAddress) {
       server.childOption(ChannelOption.SO_KEEPALIVE, true);
     }

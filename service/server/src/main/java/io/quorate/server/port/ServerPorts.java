@@ -28,6 +28,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
@@ -50,6 +51,7 @@ public final class ServerPorts implements AutoCloseable {
   private final Eviction eviction;
   private final List<ServerPort> forClients = new ArrayList<>();
   private final List<ServerPort> forMonitoring = new ArrayList<>();
+  private CompletableFuture<?> admission = CompletableFuture.completedFuture(null);
 
   /// @param loops event loops for all ports
   /// @param memory the account of all clients
@@ -82,6 +84,11 @@ public final class ServerPorts implements AutoCloseable {
 
   public MetricSource memoryMetrics() {
     return eviction;
+  }
+
+  /// Lets gRPC clients [wait][PortNegotiator] at the ports that are opened afterwards.
+  public void holdClientsUntil(CompletableFuture<?> admission) {
+    this.admission = admission;
   }
 
   /// The limit for client connections.
@@ -138,6 +145,7 @@ public final class ServerPorts implements AutoCloseable {
                 calls,
                 methods,
                 grpc::attributesOf,
+                admission,
                 connections(pages)));
   }
 
@@ -203,6 +211,7 @@ public final class ServerPorts implements AutoCloseable {
         new CallCounts(List.of()),
         new GrpcMethods(List.of()),
         _ -> Attributes.EMPTY,
+        CompletableFuture.completedFuture(null),
         connections(new PageRouter(pages)));
   }
 

@@ -34,9 +34,11 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +49,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What clients cannot tell by comparing single calls ([PortDifferentialTest]).
 class ClientPortTest {
@@ -54,13 +58,17 @@ class ClientPortTest {
   private static final EventLoopGroup LOOPS =
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
 
-  private final InetSocketAddress address =
-      new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.find(1).getFirst());
+  private InetSocketAddress address;
   private final CompletableFuture<InputStream> request = new CompletableFuture<>();
   private ClientPort port;
 
   @BeforeEach
   void open() throws IOException {
+    open(CompletableFuture.completedFuture(null));
+  }
+
+  private void open(CompletableFuture<?> admission) throws IOException {
+    address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.find(1).getFirst());
     ConnectionLimit limit = new ConnectionLimit(10_000, new Account(Long.MAX_VALUE));
     Duration time = Duration.ofSeconds(20);
     port =
@@ -82,6 +90,7 @@ class ClientPortTest {
             new CallCounts(List.of()),
             new GrpcMethods(List.of(service())),
             _ -> Attributes.EMPTY,
+            admission,
             new HttpConnections(
                 HttpLimits.forMessages(100_000, time),
                 new Origins(List.of()),
@@ -136,6 +145,34 @@ class ClientPortTest {
     public StringValue parse(InputStream stream) {
       request.complete(stream);
       return text().parse(stream);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_client_waits_for_the_admission_unless_it_sends_a_request(boolean sendsRequest)
+      throws IOException {
+    CompletableFuture<Void> admission = new CompletableFuture<>();
+    port.close();
+    open(admission);
+    byte[] settings = HexFormat.of().parseHex("000000040000000000");
+    byte[] get = HexFormat.of().parseHex("000003010500000001828684");
+    try (Socket client = new Socket(address.getAddress(), address.getPort())) {
+      client
+          .getOutputStream()
+          .write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+      client.getOutputStream().write(settings);
+      client.setSoTimeout(300);
+      assertThatThrownBy(client.getInputStream()::read).isInstanceOf(SocketTimeoutException.class);
+
+      if (sendsRequest) {
+        client.getOutputStream().write(get);
+      } else {
+        admission.complete(null);
+      }
+
+      client.setSoTimeout(10_000);
+      assertThat(client.getInputStream().readNBytes(4)).as("the server's settings").endsWith(4);
     }
   }
 

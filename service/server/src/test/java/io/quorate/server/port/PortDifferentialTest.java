@@ -107,6 +107,7 @@ class PortDifferentialTest {
         new CallCounts(List.of()),
         new GrpcMethods(List.of(service())),
         _ -> Attributes.EMPTY,
+        CompletableFuture.completedFuture(null),
         new HttpConnections(
             HttpLimits.forMessages(MESSAGE_BYTES_MAX, Duration.ofSeconds(20)),
             new Origins(List.of()),

@@ -56,6 +56,24 @@ class KeyspaceMovesTest {
   }
 
   @Test
+  void a_draining_member_hands_over_also_the_keyspaces_that_do_not_move_yet() {
+    try (Servers cluster = new Servers(engine, 4)) {
+      cluster.create(16, 3);
+      cluster.await(() -> cluster.led(3) >= 3);
+      var request = MemberRemoveRequest.newBuilder().setID(3).build();
+
+      var _ =
+          cluster.begin(
+              cluster.server(1),
+              client -> client.call(ClusterGrpc.getMemberRemoveMethod(), request));
+      cluster.await(() -> cluster.server(3).core().clusterState().isDraining(3));
+      cluster.world.advance(Duration.ofMillis(300));
+
+      assertThat(cluster.led(3)).isZero();
+    }
+  }
+
+  @Test
   void a_leader_hands_over_before_a_move_removes_it() {
     try (Servers cluster = new Servers(engine, 4)) {
       cluster.create(1, 3);

@@ -33,8 +33,47 @@ class StoppingMemberTest {
         "a member that runs on leads again", Duration.ofSeconds(30), () -> !ledGroups().isEmpty());
   }
 
+  @Test
+  void a_member_hands_over_a_few_leaderships_at_a_time_and_to_all_others() {
+    foundWithManyKeyspaces();
+    int before = ledGroups().size();
+
+    cluster.server(STOPPING.value()).core().beginHandOver();
+
+    cluster.world.advance(Duration.ofMillis(90));
+    assertThat(before - ledGroups().size()).isBetween(1, 8);
+    cluster.world.advance(Duration.ofSeconds(1));
+    assertThat(ledGroups()).isEmpty();
+    assertThat(ledBy(1).size() - ledBy(2).size()).isBetween(-5, 5);
+  }
+
+  @Test
+  void a_restarted_member_gets_most_of_its_share_before_the_next_one_stops() {
+    foundWithManyKeyspaces();
+
+    cluster.kill(cluster.world.machine(3));
+    cluster.world.advance(Duration.ofSeconds(5));
+    cluster.world.machine(3).start();
+    cluster.world.advance(Duration.ofSeconds(10));
+
+    assertThat(ledGroups()).hasSizeBetween(15, 22);
+  }
+
+  private void foundWithManyKeyspaces() {
+    cluster.found();
+    for (int i = 0; i < 60; i++) {
+      String name = "tenant-" + i;
+      cluster.await(cluster.begin(cluster.server(1), client -> client.createKeyspace(name)));
+    }
+    cluster.world.advance(Duration.ofSeconds(30));
+  }
+
   private List<Group<?, ?>> ledGroups() {
-    return cluster.server(STOPPING.value()).core().groups().stream()
+    return ledBy(STOPPING.value());
+  }
+
+  private List<Group<?, ?>> ledBy(long member) {
+    return cluster.server(member).core().groups().stream()
         .filter(group -> group.status().engine().leads())
         .toList();
   }

@@ -333,6 +333,11 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
   }
 
   @Override
+  public void beginHandOver() {
+    var _ = node.handOver();
+  }
+
+  @Override
   public DiskMonitor diskMonitor() {
     return node.diskMonitor(this::now);
   }

@@ -5,6 +5,7 @@ import io.quorate.memory.Share;
 import io.quorate.server.base.metrics.MetricSource;
 import io.quorate.server.base.metrics.MetricsText;
 import io.quorate.server.base.rpc.WorkerThreads;
+import io.quorate.server.call.ClientStreams;
 import io.quorate.server.call.OpenStreams;
 import io.quorate.server.call.activity.RequestActivity;
 import io.quorate.server.call.admission.Admission;
@@ -46,6 +47,7 @@ public final class CallArea implements MetricSource {
   private final AuditLog audit;
   private final AlarmRaiser alarmRaiser;
   private final AuthStore users;
+  private final ClientStreams clientStreams = new ClientStreams();
   private final OpenStreams streams = new OpenStreams();
   private final KeyspaceSet leaderless = new KeyspaceSet(each -> !knowsLeader(each));
   private Catalogue seenCatalogue = Catalogue.INITIAL;
@@ -232,5 +234,9 @@ public final class CallArea implements MetricSource {
 
   public OpenStreams streams() {
     return streams;
+  }
+
+  public ClientStreams clientStreams() {
+    return clientStreams;
   }
 }

@@ -39,6 +39,7 @@ public record CallSteps(List<Step> ofClient, List<Step> internal, List<Step> ofF
             new LocalLoginGuard(area.users(), area.routes()::isLocal, audit)::check,
             new Boundary(area.users(), area::hasKeyspace)::check,
             RecordedCall.step(area.activity()),
+            area.clientStreams()::add,
             route,
             call -> refuseAtLearner(call, isLearner),
             access::check,

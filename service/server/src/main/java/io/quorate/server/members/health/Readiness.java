@@ -88,6 +88,32 @@ public final class Readiness {
     return missing;
   }
 
+  /// Runs a task when this server [has caught up][CatchUp] after its start.
+  public void afterCatchingUp(Runnable task) {
+    poll(new CatchUp(now.getAsLong()), task);
+  }
+
+  private void poll(CatchUp catchUp, Runnable task) {
+    keyspaces
+        .scheduler()
+        .schedule(
+            CatchUp.INTERVAL,
+            () -> {
+              List<GroupHealth> behind =
+                  keyspaces.groupHealth().stream().filter(group -> !group.hasJoined()).toList();
+              long led =
+                  behind.stream()
+                      .filter(group -> group.status().engine().leader().isPresent())
+                      .count();
+              if (catchUp.isOver(
+                  now.getAsLong(), led > 0 || !keyspaces.followsCatalogue(), behind.size() - led)) {
+                task.run();
+              } else {
+                poll(catchUp, task);
+              }
+            });
+  }
+
   /// What this server reports to the others.
   public RepairWait repairWait() {
     return hasTakenPart || isLearner() ? RepairWait.NONE : repairs.repairWait();

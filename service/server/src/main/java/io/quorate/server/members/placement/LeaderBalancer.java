@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Evens out the numbers of keyspaces that the members lead. Once in an election timeout, a server
-/// transfers one leadership to a voter that leads at least two fewer, so transfers come to rest.
+/// transfers a few leaderships to voters that lead at least two fewer, so transfers come to rest.
 ///
 /// Load comes before numbers: a busy keyspace goes to a voter with clearly less
 /// [load][LeaderLoads], and no transfer for numbers makes the loads less even.
@@ -44,6 +45,13 @@ public final class LeaderBalancer implements KeyspaceDuty {
   /// A new leadership stays for so many rounds. By then the former leader has said whether an
   /// operator has chosen it.
   private static final int ROUNDS_LED_MIN = 3;
+
+  /// A round closes this part of the gap to the member that leads least. The other members see the
+  /// same gap, and must not overshoot together.
+  private static final int GAP_DIVISOR = 8;
+
+  /// Transfers of one round begin together, and must not delay the other keyspaces.
+  private static final int TRANSFERS_PER_ROUND_MAX = 8;
 
   /// In place of a count or a load, for a member that must not get a leadership.
   private static final int EXCLUDED = Integer.MAX_VALUE;
@@ -125,9 +133,22 @@ public final class LeaderBalancer implements KeyspaceDuty {
     if (round >= nextRoundForLoad && busiest.stream().anyMatch(this::transferForLoad)) {
       nextRoundForLoad = round + ROUNDS_LED_MIN; // until the target has sent its new load
     } else if (!surplus.isEmpty() && (hostsAllKeyspaces || !announcedLeaders.isEmpty())) {
-      Map<NodeId, Integer> busy = countsOfCandidates();
-      for (Keyspace keyspace : surplus) {
-        if (transferForCount(keyspace, busy)) {
+      transferSurplus();
+    }
+  }
+
+  private void transferSurplus() {
+    Map<NodeId, Integer> busy = countsOfCandidates();
+    int own = busy.getOrDefault(calls.self(), 0);
+    int begun = 0;
+    for (Keyspace keyspace : surplus) {
+      NodeId target = transferForCount(keyspace, busy).orElse(null);
+      if (target != null) {
+        begun++;
+        int gap = own - busy.merge(target, 1, Integer::sum);
+        // After a busy keyspace has moved, the loads are outdated.
+        if (begun >= Math.min(gap / GAP_DIVISOR, TRANSFERS_PER_ROUND_MAX)
+            || loads.isBusy(keyspace)) {
           return;
         }
       }
@@ -148,10 +169,10 @@ public final class LeaderBalancer implements KeyspaceDuty {
           candidates.getOrDefault(voter, 0) != EXCLUDED && loads.isImprovedBy(keyspace, voter);
       busy.put(voter, isTarget || voter.equals(calls.self()) ? loads.loadOf(voter) : EXCLUDED);
     }
-    return keyspace.keys().group().transferToLessBusy(busy);
+    return keyspace.keys().group().transferToLessBusy(busy).isPresent();
   }
 
-  private boolean transferForCount(Keyspace keyspace, Map<NodeId, Integer> candidates) {
+  private Optional<NodeId> transferForCount(Keyspace keyspace, Map<NodeId, Integer> candidates) {
     Map<NodeId, Integer> busy = new TreeMap<>(candidates);
     keyspace.status().engine().configuration().allVoters().stream()
         .filter(voter -> !voter.equals(calls.self()) && loads.isWorsenedBy(keyspace, voter))

@@ -82,7 +82,11 @@ public final class LeaderLoads {
 
   /// Whether a transfer from this member makes the loads less even.
   boolean isWorsenedBy(Keyspace keyspace, NodeId target) {
-    return busy.contains(keyspace) && ownLoad - loadOf(target) < rate(keyspace);
+    return isBusy(keyspace) && ownLoad - loadOf(target) < rate(keyspace);
+  }
+
+  boolean isBusy(Keyspace keyspace) {
+    return busy.contains(keyspace);
   }
 
   int loadOf(NodeId member) {
