@@ -16,8 +16,8 @@ public enum Share {
   COMMANDS(7, "writes in flight", "further writes are refused, and clients retry"),
   LOG(
       10,
-      "committed log entries that are not applied yet, or that no snapshot has replaced",
-      "replicas take snapshots; a follower takes no entries until it has applied earlier ones"),
+      "committed log entries that are not applied yet or that a follower lacks, and the index of the log",
+      "leaders read from the disk; a follower takes no entries until it has applied earlier ones"),
   PAGES(
       10,
       "changed pages of keys and values that are not on disk yet",

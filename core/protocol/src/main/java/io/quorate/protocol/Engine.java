@@ -16,8 +16,9 @@ import org.apiguardian.api.API;
 /// Not thread-safe: one thread owns an engine.
 public interface Engine {
   /// Handles a batch of inputs and returns the effects, in the order in which they must be carried
-  /// out. This is the only way to change an engine. A batch causes one write and few messages,
-  /// however many inputs it has. The first step starts the first timer, and may have no inputs.
+  /// out. Apart from [#evict], this is the only way to change an engine. A batch causes one write
+  /// and few messages, however many inputs it has. The first step starts the first timer, and may
+  /// have no inputs.
   ///
   /// @param now monotonic time in nanoseconds, of any origin
   /// @throws InvariantViolation if the protocol detects an error of its own; do not step it again
@@ -101,9 +102,30 @@ public interface Engine {
     return Optional.empty();
   }
 
-  /// The epoch of the entry at [Status#baseIndex], as a [SnapshotHead] would name it.
-  default long baseEpoch() {
-    return snapshotHead(status().baseIndex()).map(SnapshotHead::epoch).orElse(0L);
+  /// Frees the memory of the entries up to `index`, as far as they are durable and reported as
+  /// committed. They stay in the log: if a member lacks them, the engine asks for them with
+  /// [Event.EntriesNeeded].
+  default void evict(long index) {}
+
+  /// The entry before the first one in memory; never before [Status#baseIndex].
+  default long evictedIndex() {
+    return status().baseIndex();
+  }
+
+  /// The epoch of an entry from the base to [#evictedIndex], as a [SnapshotHead] would name it.
+  default long epochAt(long index) {
+    return snapshotHead(index).map(SnapshotHead::epoch).orElse(0L);
+  }
+
+  /// Up to here a member is known to hold the log; [Long#MAX_VALUE] if this node does not replicate
+  /// to it.
+  default long matchIndex(NodeId member) {
+    return Long.MAX_VALUE;
+  }
+
+  /// The lowest [#matchIndex] of the members that are alive.
+  default long lowestMatchIndex() {
+    return Long.MAX_VALUE;
   }
 
   /// The highest epoch that this node has entered or promised.
@@ -133,8 +155,7 @@ public interface Engine {
   /// entries.
   Write checkpoint();
 
-  /// All entries after the log's base, as they were written. When they are written again, earlier
-  /// writes may be deleted, although some entries are not committed.
+  /// All entries after [#evictedIndex], as they were written.
   Write retainedLog();
 
   /// @param role the node's role in its protocol, such as `leader`

@@ -63,6 +63,15 @@ public sealed interface Event {
     }
   }
 
+  /// A member lacks [evicted][Engine#evict] entries from `first` on. Repeated until the runtime
+  /// answers with [Input.EntriesRead], or drops the entries because it cannot read them.
+  record EntriesNeeded(NodeId member, long first) implements Event {
+    @Override
+    public String toString() {
+      return "needs the entries from %d on for %s".formatted(first, member);
+    }
+  }
+
   /// The log starts anew after a received snapshot. The replica has to replace its state with that
   /// of the snapshot. The next committed entry follows it.
   record SnapshotInstalled(SnapshotHead head) implements Event {

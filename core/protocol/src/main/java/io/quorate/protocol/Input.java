@@ -70,9 +70,15 @@ public sealed interface Input {
   record Unresponsive(NodeId peer) implements Input {}
 
   /// A snapshot of the state after the entry at `index` is durable here. So the log may drop the
-  /// entries up to there, except the last `keptEntries`, as far as these fit into `keptBytes`.
-  /// Members that are only a little behind then need no snapshot.
-  record Snapshotted(long index, long keptEntries, long keptBytes) implements Input {}
+  /// entries up to there, except the last `keptEntries`. Members that lack only those need no
+  /// snapshot.
+  record Snapshotted(long index, long keptEntries) implements Input {}
+
+  /// Answers [Event.EntriesNeeded]. The engine may have dropped the entries or changed its role
+  /// meanwhile.
+  ///
+  /// @param entries at least one, without gaps, as they were written last
+  record EntriesRead(NodeId member, Write entries) implements Input {}
 
   /// A snapshot of another member, requested by [Event.SnapshotNeeded], is durable here.
   ///

@@ -241,22 +241,6 @@ public final class Group<S extends StateMachine<R>, R> {
     return target;
   }
 
-  /// The memory of the applied entries that this replica holds. To be called on the node's thread.
-  @API(status = INTERNAL)
-  public long appliedLogBytes() {
-    return replica.replaceableBytes();
-  }
-
-  /// Replaces these entries by a snapshot, unless a member that fetches a snapshot may need them.
-  /// To be called on the node's thread.
-  @API(status = INTERNAL)
-  public void shortenLog() {
-    if (!replica.isBeingFetched()) {
-      replica.shortenLog();
-      context.wakeUp();
-    }
-  }
-
   /// How much this replica has stored of the snapshot that it fetches; 0 without a fetch. To be
   /// called on the node's thread.
   @API(status = INTERNAL)

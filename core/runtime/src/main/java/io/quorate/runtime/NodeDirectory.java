@@ -43,6 +43,10 @@ final class NodeDirectory implements AutoCloseable {
   /// For all background copying together, unless the options allow a faster fetch.
   private static final long COPIED_BYTES_PER_SECOND = 128 << 20;
 
+  /// A start holds so much of the entries that snapshots cover, to compare an older copy with other
+  /// disks.
+  private static final long COVERED_BYTES_HELD = 4 << 20;
+
   /// The file that keeps the founder of a second cluster from starting again.
   private static final String SECOND_CLUSTER = "second-cluster.txt";
 
@@ -128,7 +132,7 @@ final class NodeDirectory implements AutoCloseable {
         SnapshotStore.open(disk, rateLimit, SNAPSHOT_BYTES_PER_SECOND),
         new Identity(settings.cluster(), settings.self().value(), new SecureRandom().nextLong()),
         new WalOptions(background),
-        settings.options().snapshots(),
+        Math.min(settings.options().snapshots().keptBytes(), COVERED_BYTES_HELD),
         _ -> {});
   }
 

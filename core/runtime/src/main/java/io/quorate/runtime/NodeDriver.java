@@ -20,7 +20,9 @@ import io.quorate.runtime.recovery.Storage;
 import io.quorate.wal.DurabilityListener;
 import io.quorate.wal.LogRecord;
 import io.quorate.wal.LogWriter;
+import io.quorate.wal.RecordLocation;
 import io.quorate.wal.snapshot.SnapshotStore;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -393,6 +395,11 @@ final class NodeDriver {
     }
 
     @Override
+    public List<LogRecord> read(List<RecordLocation> locations) throws IOException {
+      return directory.content().wal().read(locations);
+    }
+
+    @Override
     public long segmentBytes() {
       return directory.content().wal().segmentBytes();
     }
@@ -471,6 +478,11 @@ final class NodeDriver {
   }
 
   private final class FromLog implements DurabilityListener {
+    @Override
+    public void located(List<RecordLocation> locations) {
+      node.located(locations);
+    }
+
     @Override
     public void durable(long highestTicket) {
       node.durable(highestTicket);

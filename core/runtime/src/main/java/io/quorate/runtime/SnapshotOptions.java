@@ -15,12 +15,12 @@ import org.apiguardian.api.API;
 /// @param keptBytes how many bytes of commands stay in the log although a snapshot covers them, for
 ///   members that are behind
 /// @param keptCommands how many of these commands stay at most
-/// @param segmentsMax a group that needs more segments of the node's log than this takes a snapshot
-///   and keeps nothing; four times as many while a member fetches a snapshot of it
+/// @param segmentsMax a group drops its entries in older segments of the node's log, with a
+///   snapshot if necessary; it keeps four times as many segments while a member is behind
 /// @param fetchBytesPerSecond how fast a node fetches snapshots at most, of all its groups together
-/// @param memoryBytesMax about how much memory the logs of all groups may take; beyond that the
-///   groups with the longest logs take a snapshot and keep nothing; three times as much while a
-///   member fetches a snapshot. A replica that cannot apply its entries takes no more beyond that
+/// @param memoryBytesMax about how much memory the logs of all groups may take. Applied entries are
+///   only on the disk, and a replica that cannot apply its entries takes no more. A start needs up
+///   to four times as much for a moment
 @API(status = STABLE)
 public record SnapshotOptions(
     long everyBytes,
@@ -101,14 +101,14 @@ public record SnapshotOptions(
         everyBytes, everyCommands, keptBytes, keptCommands, segmentsMax, bytes, memoryBytesMax);
   }
 
-  /// With a limit for the memory of all logs. Snapshots are taken so often that one busy group
-  /// stays within the limit by itself.
+  /// With a limit for the memory of all logs. Snapshots are taken so often that a start can hold
+  /// the entries after them.
   public SnapshotOptions withMemoryBytesMax(long bytes) {
-    long part = Math.max(1, bytes / 8);
+    long part = Math.max(1, bytes / 4);
     return new SnapshotOptions(
         Math.min(everyBytes, part),
         everyCommands,
-        Math.min(keptBytes, part),
+        keptBytes,
         keptCommands,
         segmentsMax,
         fetchBytesPerSecond,

@@ -81,7 +81,7 @@ class LiveStateFilesTest {
   void only_the_thread_of_its_node_may_use_the_state_of_a_replica() throws Exception {
     var _ = startWithNotes();
     var group = group(DAMAGED);
-    assertThatThrownBy(group::shortenLog)
+    assertThatThrownBy(() -> group.tell(Bytes.utf8("notice")))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("belongs to the thread");
     assertThatThrownBy(group::transferCandidates).isInstanceOf(InvariantViolation.class);

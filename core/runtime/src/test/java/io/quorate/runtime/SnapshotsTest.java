@@ -185,9 +185,9 @@ class SnapshotsTest {
 
   /// After a restart, the log and the state must fit into memory.
   @Test
-  void a_log_that_uses_too_much_memory_is_replaced_by_a_snapshot() {
+  void a_snapshot_keeps_the_replay_within_the_memory_of_a_start_and_cuts_no_log() {
     SnapshotOptions options =
-        new SnapshotOptions(1 << 30, Long.MAX_VALUE, 1 << 30, Long.MAX_VALUE, 8, 1 << 30, 100_000);
+        new SnapshotOptions(1 << 30, Long.MAX_VALUE, 1 << 30, Long.MAX_VALUE, 8, 1 << 30, 50_000);
     TestNode node = TestNode.of(1, NodeOptions.DEFAULT.withSnapshots(options)).asLeader();
     for (int i = 0; i < 90; i++) {
       var _ = node.submit("x".repeat(900));
@@ -197,13 +197,14 @@ class SnapshotsTest {
       var _ = node.submit("x".repeat(900));
     }
     assertThat(snapshotIndex(node)).isPositive();
-    assertThat(node.status().baseIndex()).isEqualTo(snapshotIndex(node));
+    assertThat(node.status().baseIndex()).isZero();
   }
 
   @Test
-  void snapshots_keep_the_log_of_a_busy_group_within_its_memory_limit() {
+  void snapshots_keep_the_replay_of_a_busy_group_within_its_memory_limit() {
     SnapshotOptions options = SnapshotOptions.DEFAULT.withMemoryBytesMax(32 << 20);
-    assertThat(options.bytesAfter(1L << 40) + options.keptBytes()).isLessThan(32 << 20);
+    assertThat(options.bytesAfter(1L << 40)).isLessThanOrEqualTo(32 << 20);
+    assertThat(options.keptBytes()).isEqualTo(SnapshotOptions.DEFAULT.keptBytes());
     assertThat(SnapshotOptions.DEFAULT.withMemoryBytesMax(1L << 30).bytesAfter(1))
         .isEqualTo(SnapshotOptions.DEFAULT.bytesAfter(1));
   }
@@ -593,21 +594,18 @@ class SnapshotsTest {
   }
 
   @Test
-  void the_wait_ends_at_three_times_the_memory_limit_of_the_log() {
+  void snapshots_for_a_short_replay_leave_a_fetching_member_its_log() {
     SnapshotOptions options =
         new SnapshotOptions(1 << 20, 10, 1 << 20, 3, 4, Long.MAX_VALUE, 10_000);
     TestNode node = TestNode.of(1, NodeOptions.DEFAULT.withSnapshots(options)).asLeader();
     submit(node, 1, 10);
     long given = snapshotIndex(node);
     node.receive(TWO, new SnapshotRequest(GROUP, 5, given, 0));
-    for (int i = 0; i < 20; i++) {
-      var _ = node.submit("x".repeat(900));
-    }
-    assertThat(snapshotIndex(node)).isEqualTo(given);
-    for (int i = 0; i < 20; i++) {
+    for (int i = 0; i < 45; i++) {
       var _ = node.submit("x".repeat(900));
     }
     assertThat(snapshotIndex(node)).isGreaterThan(given);
+    assertThat(node.status().baseIndex()).isLessThanOrEqualTo(given);
   }
 
   @Test

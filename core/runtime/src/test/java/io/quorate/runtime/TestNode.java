@@ -25,6 +25,7 @@ import io.quorate.runtime.node.Node;
 import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.wal.LogRecord;
+import io.quorate.wal.RecordLocation;
 import io.quorate.wal.memory.MemoryDisk;
 import io.quorate.wal.snapshot.SnapshotStore;
 import java.io.IOException;
@@ -53,7 +54,11 @@ final class TestNode {
 
   private record Write(long ticket, List<LogRecord> records) {}
 
-  private record Stored(long segment, LogRecord record) {}
+  private record Stored(long segment, int number, LogRecord record) {
+    RecordLocation location() {
+      return new RecordLocation(segment, number, 0, 0);
+    }
+  }
 
   private record Work<T>(Callable<T> work, Consumer<T> done) implements Supplier<Runnable> {
     void run() {
@@ -142,7 +147,7 @@ final class TestNode {
           SnapshotStore.open(interleaving.isPresent() ? Interleaving.disk(files) : files);
       RecoveredState recovery = RecoveredState.from(snapshots);
       snapshots.deleteUnneededFiles();
-      disk.forEach(stored -> recovery.replay(stored.segment, stored.record));
+      disk.forEach(stored -> recovery.replay(stored.location(), stored.record));
       Ports ports =
           new Ports(
               new ToPeers(),
@@ -603,7 +608,8 @@ final class TestNode {
 
   private void write(List<LogRecord> records) {
     for (LogRecord record : records) {
-      disk.add(new Stored(segment(), record));
+      disk.add(new Stored(segment(), recordsWritten, record));
+      node.located(List.of(disk.getLast().location()));
       recordsWritten++;
     }
   }
@@ -629,6 +635,20 @@ final class TestNode {
     @Override
     public void write(long ticket, List<LogRecord> records) {
       writing.add(new Write(ticket, List.copyOf(records)));
+    }
+
+    @Override
+    public List<LogRecord> read(List<RecordLocation> locations) throws IOException {
+      List<LogRecord> records = new ArrayList<>();
+      for (RecordLocation location : locations) {
+        records.add(
+            disk.stream()
+                .filter(stored -> stored.location().equals(location))
+                .findFirst()
+                .orElseThrow(() -> new IOException("deleted: " + location))
+                .record);
+      }
+      return records;
     }
 
     /// The records of most tests have a few bytes.

@@ -36,11 +36,15 @@ final class ChangedPages {
   /// As of the last call on the node's thread.
   private long reportedBytes;
 
+  /// The part of that which is values.
+  private long valueBytes;
+
   /// The pages of values that the last view for a snapshot holds.
   private long snapshotBytes;
 
   private boolean isWritingKeys;
   private boolean isAskedToWrite;
+  private boolean isAskedForValues;
   private boolean hasRoom = true;
   private boolean areKeysDue;
 
@@ -82,6 +86,16 @@ final class ChangedPages {
     }
     reportedBytes = bytes;
     account.set(bytes);
+    reportValues(isClosed ? 0 : log.unwrittenBytes());
+  }
+
+  private void reportValues(long bytes) {
+    memory.valuesChanged(bytes - valueBytes);
+    valueBytes = bytes;
+  }
+
+  long valueBytes() {
+    return valueBytes;
   }
 
   private long bytes(KeyTree present) {
@@ -123,6 +137,21 @@ final class ChangedPages {
             log.flush();
           }
         });
+  }
+
+  /// As [#writeSoon], but only the values. Many keyspaces are asked at once, so they take turns.
+  void writeValuesSoon() {
+    if (!isAskedForValues) {
+      isAskedForValues = true;
+      files.writeInTurn(
+          () -> true,
+          _ -> {
+            isAskedForValues = false;
+            if (!log.isClosed()) {
+              log.flush();
+            }
+          });
+    }
   }
 
   /// The snapshot of a store without files writes no keys, so the first values have to precede it.
@@ -255,6 +284,7 @@ final class ChangedPages {
     isClosed = true;
     memory.setHolder(this, false);
     memory.turns().leave(this);
+    reportValues(0);
     account.close();
     keys = null;
   }

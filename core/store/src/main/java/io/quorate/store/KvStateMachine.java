@@ -205,11 +205,6 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     return store.keys().measureUnwrittenMemory() + log.unwrittenBytes();
   }
 
-  /// Begins to write the changed pages, however few they are. To be called on the node's thread.
-  public void writePagesSoon() {
-    log.changedPages().writeSoon();
-  }
-
   /// The keyspace was dropped: releases its accounts. To be called on the node's thread.
   public void release() {
     log.changedPages().close();

@@ -48,7 +48,7 @@ final class PageCache {
     added.add(new Entry(new WeakReference<>(page), page.usage(), memory));
   }
 
-  /// Also gives way while the log has borrowed from the account. Called on the node's thread.
+  /// Called on the node's thread.
   void trim() {
     takeAdded();
     if (unswept > entries.size() / 4) {

@@ -22,6 +22,9 @@ import java.util.Set;
 /// The fair parts add up to the last quarter. So a keyspace waits only for its own writes, and the
 /// account is exceeded by one change at most.
 ///
+/// Unlike a page of keys, a page of values does not change again, so it gains little by waiting.
+/// From 8 MiB of them on, the keyspaces with most write theirs.
+///
 /// Owned by the node's thread, except for [#room] and the caches.
 public final class PageMemory {
   /// Caches for a node that was given no memory budget.
@@ -33,6 +36,11 @@ public final class PageMemory {
 
   /// More changed pages would save few writes, and make each snapshot long.
   private static final long UNWRITTEN_BYTES_MAX = 72 << 20;
+
+  static final long UNWRITTEN_VALUE_BYTES = 8 << 20;
+
+  /// Fewer values are not worth a sync.
+  static final long VALUE_WRITE_BYTES_MIN = 48 << 10;
 
   /// Enough for watchers that keep up, and for the buffers of the next write.
   private static final long RECENT_BYTES = 4 << 20;
@@ -52,15 +60,21 @@ public final class PageMemory {
   /// The lowest total since keyspaces were last asked to write.
   private long reclaimedAt;
 
+  /// The part of the changed pages that has values, and its lowest total since keyspaces were last
+  /// asked for them.
+  private long valueBytes;
+
+  private long valuesReclaimedAt;
+
   public PageMemory(MemoryAccounts accounts) {
     Account caches = accounts.of(Share.CACHES);
     long bytes = caches.bytesMax();
     // Every command needs keys, so small caches give them more than half.
-    long valueBytes = Math.clamp(bytes - SERVER_CACHE_BYTES / 2, bytes / 4, bytes / 2);
-    this.keys = new PageCache(caches.part(), bytes - valueBytes);
-    long recentBytes = Math.clamp(RECENT_BYTES, valueBytes / 12, valueBytes / 2);
+    long cachedValueBytes = Math.clamp(bytes - SERVER_CACHE_BYTES / 2, bytes / 4, bytes / 2);
+    this.keys = new PageCache(caches.part(), bytes - cachedValueBytes);
+    long recentBytes = Math.clamp(RECENT_BYTES, cachedValueBytes / 12, cachedValueBytes / 2);
     this.recent = new RecentPages(caches.part(), recentBytes);
-    this.values = new ValueCache(caches.part(), valueBytes - recentBytes);
+    this.values = new ValueCache(caches.part(), cachedValueBytes - recentBytes);
     this.changed = accounts.of(Share.PAGES);
     this.resident = accounts.of(Share.RESIDENT);
   }
@@ -118,6 +132,10 @@ public final class PageMemory {
     holderCount = holders.size();
   }
 
+  void valuesChanged(long bytes) {
+    valueBytes += bytes;
+  }
+
   void trimCaches() {
     keys.trim();
     recent.trim();
@@ -128,6 +146,7 @@ public final class PageMemory {
   /// Only the largest write, and only until a little is free: each write then frees much.
   void reclaim() {
     trimCaches();
+    reclaimValues();
     long threshold = Math.min(UNWRITTEN_BYTES_MAX, changed.bytesMax() / 2);
     long bytes = changed.bytes();
     reclaimedAt = Math.min(reclaimedAt, bytes);
@@ -140,6 +159,25 @@ public final class PageMemory {
     for (int i = 0; i < largestFirst.size() && bytes > threshold - threshold / 8; i++) {
       bytes -= largestFirst.get(i).reportedBytes();
       largestFirst.get(i).writeSoon();
+    }
+  }
+
+  private void reclaimValues() {
+    valuesReclaimedAt = Math.min(valuesReclaimedAt, valueBytes);
+    if (valueBytes <= UNWRITTEN_VALUE_BYTES
+        || valueBytes - valuesReclaimedAt < UNWRITTEN_VALUE_BYTES / 8) {
+      return;
+    }
+    valuesReclaimedAt = valueBytes;
+    List<ChangedPages> largestFirst =
+        holders.stream()
+            .filter(each -> each.valueBytes() >= VALUE_WRITE_BYTES_MIN)
+            .sorted(Comparator.comparingLong(ChangedPages::valueBytes).reversed())
+            .toList();
+    long excess = valueBytes - UNWRITTEN_VALUE_BYTES / 8 * 7;
+    for (int i = 0; i < largestFirst.size() && excess > 0; i++) {
+      excess -= largestFirst.get(i).valueBytes();
+      largestFirst.get(i).writeValuesSoon();
     }
   }
 }

@@ -50,7 +50,7 @@ final class RecentPages {
     account.add(memory);
   }
 
-  /// Releases the oldest pages. Also gives way while the log has borrowed from the account.
+  /// Releases the oldest pages.
   void trim() {
     while (account.room() < 0 && takeFree() != null) {}
     while (!written.isEmpty() && (writtenBytes > writtenBytesMax || account.room() < 0)) {

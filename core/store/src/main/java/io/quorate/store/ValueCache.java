@@ -225,7 +225,7 @@ final class ValueCache {
     return unswept > 0 || unaged > 0 || isNearlyFull();
   }
 
-  /// Also gives way while the log has borrowed from the account. Called on the node's thread.
+  /// Called on the node's thread.
   void trim() {
     if ((!isSweepDue() && account.room() >= 0) || !lock.tryLock()) {
       return;

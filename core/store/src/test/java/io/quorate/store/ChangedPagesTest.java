@@ -282,7 +282,8 @@ class ChangedPagesTest {
     assertThat(files.created).hasSize(1);
     assertThat(files.writesInTurn).isZero();
 
-    state.writePagesSoon();
+    accounts.of(Share.PAGES).part().set(ACCOUNT_BYTES / 2);
+    var _ = state.runMaintenance();
     files.finish();
     assertThat(files.writesInTurn).isOne();
   }

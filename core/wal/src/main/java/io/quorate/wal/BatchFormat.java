@@ -171,6 +171,28 @@ final class BatchFormat {
     return new Decoded.Valid(records, chain);
   }
 
+  /// Adds the locations of the records of the valid batch at `at` in `bytes`.
+  static void locate(ByteBuffer bytes, int at, Position start, List<RecordLocation> locations) {
+    int offset = BatchHeader.BYTES;
+    int chain = bytes.getInt(at + 28);
+    for (int left = bytes.getInt(at + 8); left > 0; left--) {
+      int length = (int) LogRecord.align(LogRecord.HEADER_BYTES + bytes.getInt(at + offset + 4));
+      locations.add(
+          new RecordLocation(start.segment(), (int) start.offset() + offset, length, chain));
+      chain = bytes.getInt(at + offset);
+      offset += length;
+    }
+  }
+
+  /// Decodes the record that `bytes` begins with. Empty if it is not valid.
+  Optional<LogRecord> decodeOne(ByteBuffer bytes, int chain) {
+    try {
+      return Optional.of(decodeRecord(bytes, bytes.duplicate(), 0, bytes.limit(), chain));
+    } catch (MalformedRecordException | MalformedParcelException _) {
+      return Optional.empty();
+    }
+  }
+
   /// Whether a record, as long as it says, can stand at `at`.
   private static boolean hasRoom(ByteBuffer bytes, int at, int end) {
     return end - at >= LogRecord.HEADER_BYTES

@@ -2,6 +2,7 @@ package io.quorate.wal;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -164,8 +165,11 @@ final class LogRecovery {
     switch (reader.decode(header)) {
       case BatchFormat.Decoded.Valid(var records, var lastChecksum) -> {
         keepBytes(reader, header);
-        for (LogRecord record : records) {
-          visitor.visit(header.start().segment(), record.type(), record.group(), record.content());
+        List<RecordLocation> locations = new ArrayList<>(records.size());
+        BatchFormat.locate(lastBytes, 0, header.start(), locations);
+        for (int i = 0; i < records.size(); i++) {
+          LogRecord record = records.get(i);
+          visitor.visit(locations.get(i), record.type(), record.group(), record.content());
         }
         chain = lastChecksum;
         end = header.end();

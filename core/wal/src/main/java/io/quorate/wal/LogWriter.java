@@ -196,7 +196,7 @@ public final class LogWriter implements AutoCloseable {
     }
     long begun = System.nanoTime();
     syncs.begin(begun);
-    wal.append(batch, this::waitForSpace);
+    durability.located(wal.append(batch, this::waitForSpace));
     long ended = System.nanoTime();
     syncs.end(ended);
     meter.wrote(bytes, ended - begun);

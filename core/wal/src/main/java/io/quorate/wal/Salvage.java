@@ -55,7 +55,8 @@ final class Salvage {
 
   private static void visit(List<LogRecord> records, long number, RecordVisitor visitor) {
     for (LogRecord record : records) {
-      visitor.visit(number, record.type(), record.group(), record.content());
+      visitor.visit(
+          RecordLocation.somewhereIn(number), record.type(), record.group(), record.content());
     }
   }
 

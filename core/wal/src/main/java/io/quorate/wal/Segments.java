@@ -70,6 +70,10 @@ final class Segments implements AutoCloseable {
     this.spare = new AtomicReference<>(spare);
   }
 
+  Disk disk() {
+    return disk;
+  }
+
   Identity identity() {
     return identity;
   }

@@ -362,21 +362,23 @@ public final class Wal implements AutoCloseable {
   /// They form one batch with one write and one sync, unless they exceed the limit of a batch or a
   /// segment. In that case a crash before this method returns may keep only the first of them.
   ///
+  /// @return where each of them is
   /// @throws IllegalArgumentException if a record does not fit into a segment; nothing was written
   /// @throws DiskFailureException if the disk failed, now or before. It is unknown which of
   ///   `records` are durable, and the log accepts no more
-  public void append(List<LogRecord> records) {
-    append(records, () -> false);
+  public List<RecordLocation> append(List<LogRecord> records) {
+    return append(records, () -> false);
   }
 
   /// As [#append(List)], but can wait for free space when the reserve is used up.
   ///
   /// @param waitForSpace see [Segments#take]
-  void append(List<LogRecord> records, BooleanSupplier waitForSpace) {
+  List<RecordLocation> append(List<LogRecord> records, BooleanSupplier waitForSpace) {
     requireUsable();
     for (LogRecord record : records) {
       storedLength(record);
     }
+    List<RecordLocation> locations = new ArrayList<>(records.size());
     int from = 0;
     while (from < records.size()) {
       int to = from + 1;
@@ -386,9 +388,17 @@ public final class Wal implements AutoCloseable {
         length += records.get(to).storedLength();
         to++;
       }
-      writeBatch(records.subList(from, to), (int) length, waitForSpace);
+      writeBatch(records.subList(from, to), (int) length, waitForSpace, locations);
       from = to;
     }
+    return locations;
+  }
+
+  /// Reads durable records again, and verifies them. Blocks. A failure does not stop the log.
+  ///
+  /// @throws IOException if one is damaged, or its segment has been deleted
+  public List<LogRecord> read(List<RecordLocation> locations) throws IOException {
+    return RecordReader.read(segments.disk(), identity(), locations);
   }
 
   private void requireUsable() {
@@ -401,7 +411,11 @@ public final class Wal implements AutoCloseable {
     segments.requireHealthy();
   }
 
-  private void writeBatch(List<LogRecord> records, int length, BooleanSupplier waitForSpace) {
+  private void writeBatch(
+      List<LogRecord> records,
+      int length,
+      BooleanSupplier waitForSpace,
+      List<RecordLocation> locations) {
     boolean isEnded =
         current.number() == endedSegment
             && next.offset() > Segment.HEADER_BYTES
@@ -412,6 +426,7 @@ public final class Wal implements AutoCloseable {
     ByteBuffer target = bufferOf(length);
     int lastChecksum = format.encode(records, next, end, chain, target);
     target.flip();
+    BatchFormat.locate(target, 0, next, locations);
     try {
       current.file().write(target, next.offset());
       current.file().sync();

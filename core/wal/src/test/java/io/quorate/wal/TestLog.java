@@ -160,9 +160,9 @@ final class TestLog {
             options,
             IDENTITY.clusterId(),
             IDENTITY.nodeId(),
-            (segment, type, group, content) -> {
+            (location, type, group, content) -> {
               found.add(new LogRecord(type, group, content));
-              foundIn.add(segment);
+              foundIn.add(location.segment());
             });
     int first = found.isEmpty() ? 0 : records.indexOf(found.getFirst());
     assertThat(first).as("records missing at the start").isBetween(0, mayBeMissing);

@@ -38,7 +38,7 @@ class WalTest {
   void the_visitor_gets_the_segment_of_each_record() {
     TestLog log = TestLog.create(disk).append(10).appendIntoNextSegment().append(10).close();
     List<Long> segments = new ArrayList<>();
-    TestLog.open(disk, (segment, _, _, _) -> segments.add(segment));
+    TestLog.open(disk, (at, _, _, _) -> segments.add(at.segment()));
     assertThat(segments).hasSize(log.records().size()).isSorted();
     assertThat(segments.getFirst()).isEqualTo(1);
     assertThat(segments.getLast()).isEqualTo(2).isEqualTo(log.wal().position().segment());

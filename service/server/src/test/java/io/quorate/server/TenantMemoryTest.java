@@ -20,6 +20,7 @@ import io.quorate.testsupport.SlowTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,28 +51,30 @@ class TenantMemoryTest {
   }
 
   @Test
-  void an_idle_keyspace_frees_its_log_and_its_pages() {
+  void idle_keyspaces_free_their_logs_and_most_of_their_pages() {
     try (PlacedCluster cluster = new PlacedCluster(1, folder);
         EtcdClient client = EtcdClient.of(cluster.endpoint(0), TIMEOUT)) {
-      cluster.create("idle", 0);
-      var _ =
-          cluster
-              .kv(0, "idle")
-              .put(
-                  PutRequest.newBuilder()
-                      .setKey(bytes("k"))
-                      .setValue(bytes("v".repeat(500_000)))
-                      .build());
-
-      for (String account : List.of("pages", "log")) {
-        cluster
-            .server(0)
-            .await(
-                "an empty account " + account,
-                () ->
-                    client.memory().stream()
-                        .anyMatch(each -> each.name().equals(account) && each.bytes() < 100_000));
+      for (int i = 0; i < 30; i++) {
+        cluster.create("idle" + i, 0);
+        var _ =
+            cluster
+                .kv(0, "idle" + i)
+                .put(
+                    PutRequest.newBuilder()
+                        .setKey(bytes("k"))
+                        .setValue(bytes("v".repeat(500_000)))
+                        .build());
       }
+      Map.of("pages", 9 << 20, "log", 100_000)
+          .forEach((account, bytesMax) ->
+              cluster
+                  .server(0)
+                  .await(
+                      "a small account " + account,
+                      () ->
+                          client.memory().stream()
+                              .anyMatch(
+                                  each -> each.name().equals(account) && each.bytes() < bytesMax)));
     }
   }
 

@@ -55,6 +55,16 @@ public interface EngineRole<M extends Message> {
     return List.of();
   }
 
+  /// See [io.quorate.protocol.Engine#matchIndex].
+  default long matchIndex(NodeId member) {
+    return Long.MAX_VALUE;
+  }
+
+  /// See [io.quorate.protocol.Engine#lowestMatchIndex].
+  default long lowestMatchIndex() {
+    return Long.MAX_VALUE;
+  }
+
   /// See [io.quorate.protocol.Engine#hasCatchingUpFollower].
   default boolean hasCatchingUpFollower() {
     return false;

@@ -436,6 +436,28 @@ public abstract class LeaderRole<M extends Message, P extends FollowerProgress>
 
   // ---- members that lack a part of the log
 
+  @Override
+  public final long matchIndex(NodeId member) {
+    P peer = peers.get(member);
+    return peer == null ? Long.MAX_VALUE : peer.match();
+  }
+
+  @Override
+  public final long lowestMatchIndex() {
+    long lowest = Long.MAX_VALUE;
+    for (P peer : peers.values()) {
+      if (peer.match() < lowest && isAlive(peer.id())) {
+        lowest = peer.match();
+      }
+    }
+    return lowest;
+  }
+
+  /// What the leader knows of a member, unless that has been removed.
+  public final Optional<P> findPeer(NodeId member) {
+    return Optional.ofNullable(peers.get(member));
+  }
+
   /// The member that should provide a snapshot to this one, which needs one that reaches `atLeast`.
   public final NodeId snapshotSourceFor(NodeId member, long atLeast) {
     List<NodeId> holders =

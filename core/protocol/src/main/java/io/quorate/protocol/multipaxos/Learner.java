@@ -3,6 +3,7 @@ package io.quorate.protocol.multipaxos;
 import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Content;
+import io.quorate.protocol.EvictedEntries;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.protocol.leadership.ConfigurationHistory;
 import java.util.ArrayList;
@@ -45,7 +46,9 @@ final class Learner {
 
   private long reported;
   private long highestEpoch;
-  private long highestEpochAtBase;
+
+  /// The slots up to [Slots#base], each with the highest epoch up to it.
+  private final EvictedEntries evicted;
 
   /// The highest ballot whose leader has announced chosen slots.
   private Ballot announcingBallot = Ballot.NONE;
@@ -61,14 +64,16 @@ final class Learner {
   /// Configurations that came into force and are not written yet.
   private final List<MultiPaxosRecord.Chosen> newConfigurations = new ArrayList<>();
 
-  Learner(Slots slots, SnapshotHead snapshot, long chosenDurably) {
+  /// @param base the slot before the first one in the log, which may be evicted
+  Learner(Slots slots, SnapshotHead snapshot, long chosenDurably, long base) {
     this.slots = slots;
     this.configurations =
         new ConfigurationHistory(snapshot.configurationIndex(), snapshot.configuration());
     this.chosen = snapshot.index();
     this.reported = snapshot.index();
     this.highestEpoch = snapshot.epoch();
-    this.highestEpochAtBase = snapshot.epoch();
+    this.evicted = new EvictedEntries(base, snapshot.epoch());
+    evicted.extendTo(slots.base(), snapshot.epoch());
     for (long slot = slots.base() + 1; slot <= snapshot.index(); slot++) {
       slots.at(slot).choose(highestEpoch);
     }
@@ -211,26 +216,43 @@ final class Learner {
   }
 
   long highestEpochAt(long slot) {
-    return slot == slots.base() ? highestEpochAtBase : slots.at(slot).highestEpoch();
+    return slot <= slots.base() ? evicted.epochAt(slot) : slots.at(slot).highestEpoch();
   }
 
   /// Drops the slots up to `index`, which a durable snapshot covers, except the last `keptSlots` of
-  /// them, as far as these fit into `keptBytes`.
-  void compact(long index, long keptSlots, long keptBytes) {
+  /// them.
+  void compact(long index, long keptSlots) {
     InvariantViolation.unless(
         index <= reported && slots.isDurable(index),
         "a snapshot reaches %d, but only %d was reported, or it is not durable",
         index,
         reported);
-    long end = index;
-    for (long bytes = 0; end > slots.base(); end--) {
-      bytes += slots.at(end).accepted().value().content().size();
-      if (bytes > keptBytes || index - end >= keptSlots) {
-        break;
-      }
+    long end = index - keptSlots;
+    if (end > evicted.base()) {
+      evictUpTo(end);
+      evicted.dropUpTo(end);
     }
+  }
+
+  /// The slot before the first one in the log.
+  long base() {
+    return evicted.base();
+  }
+
+  /// See [io.quorate.protocol.Engine#evict]. Slots do not become durable in their order.
+  void evict(long index) {
+    long end = slots.base();
+    while (end < Math.min(index, reported) && slots.isDurable(end + 1)) {
+      end++;
+    }
+    evictUpTo(end);
+  }
+
+  private void evictUpTo(long end) {
     if (end > slots.base()) {
-      highestEpochAtBase = highestEpochAt(end);
+      for (long slot = slots.base() + 1; slot <= end; slot++) {
+        evicted.extendTo(slot, highestEpochAt(slot));
+      }
       slots.dropUpTo(end);
     }
   }
@@ -249,7 +271,7 @@ final class Learner {
     chosen = snapshot.index();
     reported = snapshot.index();
     highestEpoch = snapshot.epoch();
-    highestEpochAtBase = snapshot.epoch();
+    evicted.restartAt(snapshot.index(), snapshot.epoch());
     newConfigurations.clear();
     written = known();
     advance();

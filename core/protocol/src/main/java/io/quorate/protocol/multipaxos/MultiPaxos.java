@@ -36,6 +36,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
 /// One node of Multi-Paxos (Lamport, "Paxos Made Simple" §3). It is always an [Acceptor] and a
@@ -76,12 +77,24 @@ public final class MultiPaxos implements Engine {
       Quorums quorums,
       MultiPaxosState state,
       ForgottenLog forgotten) {
+    this(self, options, quorums, state, forgotten, state.base());
+  }
+
+  /// @param base the slots after it, up to the base of `state`, are evicted; not before the
+  ///   snapshot's configuration
+  public MultiPaxos(
+      NodeId self,
+      EngineOptions options,
+      Quorums quorums,
+      MultiPaxosState state,
+      ForgottenLog forgotten,
+      long base) {
     this.self = self;
     this.options = options;
     this.quorums = quorums;
     this.timeouts = new Timeouts(options.electionTimeout(), options.heartbeatInterval());
     this.slots = new Slots(state.base(), state.accepted());
-    this.learner = new Learner(slots, state.snapshot(), state.chosen());
+    this.learner = new Learner(slots, state.snapshot(), state.chosen(), base);
     this.forgottenSlot = forgotten.lastIndex();
     Ballot lowest = new Ballot(forgotten.nextEpoch(), Ballot.NONE.node());
     Ballot promised = lowest.isAbove(state.promised()) ? lowest : state.promised();
@@ -118,8 +131,9 @@ public final class MultiPaxos implements Engine {
         case Input.Connected(var peer) -> proposer.connected(peer);
         case Input.Disconnected(var peer) -> proposer.disconnected(peer);
         case Input.Unresponsive(var peer) -> proposer.unresponsive(peer);
-        case Input.Snapshotted(var index, var keptSlots, var keptBytes) ->
-            learner.compact(index, keptSlots, keptBytes);
+        case Input.Snapshotted(var index, var keptSlots) -> learner.compact(index, keptSlots);
+        case Input.EntriesRead(var member, var read) ->
+            sendRead(member, ((MultiPaxosWrite) read).accepted());
         case Input.SnapshotReceived(var head, var sourceEpoch) -> install(head, sourceEpoch);
         case Input.Persisted(var number) -> {
           slots.persisted(number);
@@ -143,7 +157,7 @@ public final class MultiPaxos implements Engine {
         proposer.title(),
         promised().round(),
         proposer.leader(),
-        slots.base(),
+        learner.base(),
         Math.max(slots.last(), learner.chosen()),
         learner.chosen(),
         members.configuration(),
@@ -192,8 +206,28 @@ public final class MultiPaxos implements Engine {
   }
 
   @Override
-  public long baseEpoch() {
-    return learner.highestEpochAt(slots.base());
+  public long epochAt(long index) {
+    return learner.highestEpochAt(index);
+  }
+
+  @Override
+  public void evict(long index) {
+    learner.evict(index);
+  }
+
+  @Override
+  public long evictedIndex() {
+    return slots.base();
+  }
+
+  @Override
+  public long matchIndex(NodeId member) {
+    return proposer.matchIndex(member);
+  }
+
+  @Override
+  public long lowestMatchIndex() {
+    return proposer.lowestMatchIndex();
   }
 
   @Override
@@ -209,7 +243,7 @@ public final class MultiPaxos implements Engine {
 
   @Override
   public MultiPaxosWrite retainedLog() {
-    return new MultiPaxosWrite(List.of(new MultiPaxosRecord.AcceptedValues(slots.accepted())));
+    return MultiPaxosWrite.of(slots.accepted());
   }
 
   /// Values after `settledIndex` count only if this node has accepted them as a member, and then it
@@ -359,20 +393,36 @@ public final class MultiPaxos implements Engine {
     if (!learn.ballot().equals(promised())) {
       return;
     }
-    if (learn.from() <= slots.base()) {
-      send(from, new Truncated(learn.ballot(), self, slots.base()));
-      return;
+    if (learn.from() <= learner.base()) {
+      send(from, new Truncated(learn.ballot(), self, learner.base()));
+    } else if (learn.from() <= slots.base()) {
+      effects.emit(new Event.EntriesNeeded(from, learn.from()));
+    } else {
+      sendChosen(from, learn.from(), learner.chosen(), slots::valueAt);
     }
+  }
+
+  private void sendChosen(NodeId to, long first, long last, LongFunction<Value> source) {
     List<Value> values = new ArrayList<>();
     long bytes = 0;
-    for (long slot = learn.from();
-        slot <= learner.chosen() && bytes < options.maxMessageBytes();
-        slot++) {
-      Value value = slots.at(slot).accepted().value();
+    for (long slot = first; slot <= last && bytes < options.maxMessageBytes(); slot++) {
+      Value value = source.apply(slot);
       bytes += value.content().size();
       values.add(value);
     }
-    send(from, new Learned(learn.ballot(), learn.from(), values));
+    send(to, new Learned(promised(), first, values));
+  }
+
+  /// Evicted values were read for a follower, or for a candidate that learns them.
+  private void sendRead(NodeId member, List<Accepted> read) {
+    long first = read.getFirst().slot();
+    long last = read.getLast().slot();
+    LongFunction<Value> source = slot -> read.get((int) (slot - first)).value();
+    if (proposer instanceof Leader leader) {
+      leader.findPeer(member).ifPresent(peer -> peer.valuesRead(first, last + 1, source));
+    } else if (promised().node().equals(member)) {
+      sendChosen(member, first, last, source);
+    }
   }
 
   /// Another node knows that this value is chosen, for the next slot after the chosen ones.

@@ -2,6 +2,7 @@ package io.quorate.protocol.multipaxos;
 
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.protocol.Write;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -21,6 +22,23 @@ public record MultiPaxosWrite(List<MultiPaxosRecord> records) implements Write {
         List.of(
             new MultiPaxosRecord.LogStarted(snapshot, true),
             new MultiPaxosRecord.Promised(promised)));
+  }
+
+  /// The values of all records, in order.
+  public List<Accepted> accepted() {
+    List<Accepted> all = new ArrayList<>();
+    for (MultiPaxosRecord record : records) {
+      if (record instanceof MultiPaxosRecord.AcceptedValues(var values)) {
+        all.addAll(values);
+      }
+    }
+    return all;
+  }
+
+  /// A write of nothing but these values.
+  public static MultiPaxosWrite of(List<Accepted> values) {
+    return new MultiPaxosWrite(
+        values.isEmpty() ? List.of() : List.of(new MultiPaxosRecord.AcceptedValues(values)));
   }
 
   public boolean isBarrier() {

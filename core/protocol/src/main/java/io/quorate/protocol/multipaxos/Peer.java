@@ -1,6 +1,7 @@
 package io.quorate.protocol.multipaxos;
 
 import io.quorate.protocol.Content;
+import io.quorate.protocol.Event;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.leadership.FollowerProgress;
 import io.quorate.protocol.multipaxos.MultiPaxosMessage.Accept;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
 /// What a leader knows of one other node, and how it sends values to that node.
@@ -60,6 +62,9 @@ final class Peer implements FollowerProgress {
 
   private long chosenSent;
   private long round;
+
+  /// Evicted values were requested since the last loss check.
+  private boolean awaitsRead;
 
   /// @param next the first slot that this leader proposes
   Peer(NodeId id, MultiPaxos paxos, Leader leader, long next) {
@@ -126,13 +131,14 @@ final class Peer implements FollowerProgress {
         .filter(check -> Heartbeat.isLossCheck(reply.round()) && reply.round() >= check.round)
         .ifPresent(check -> {
           lossCheck = Optional.empty();
+          awaitsRead = false;
           repair(check, reply);
         });
   }
 
   private void repair(LossCheck check, HeartbeatReply reply) {
-    if (reply.missing() <= paxos.slots().base()) {
-      long base = paxos.slots().base();
+    if (reply.missing() <= paxos.learner().base()) {
+      long base = paxos.learner().base();
       paxos.send(id, new Truncated(paxos.promised(), leader.snapshotSourceFor(id, base), base));
       return;
     }
@@ -172,22 +178,49 @@ final class Peer implements FollowerProgress {
   /// is chosen.
   @Override
   public void replicate() {
-    gap = Math.max(gap, paxos.slots().base() + 1);
+    gap = Math.max(gap, paxos.learner().base() + 1);
     while (gap < gapEnd && (retransmits || hasRoom())) {
       if (accepted.contains(gap)) {
         gap++;
+      } else if (mustRead(gap)) {
+        break;
       } else {
-        gap = send(gap, gapEnd);
+        gap = send(gap, gapEnd, paxos.slots()::valueAt);
         retransmits = false;
       }
     }
-    next = Math.max(next, paxos.slots().base() + 1);
+    next = Math.max(next, paxos.learner().base() + 1);
     while (next <= paxos.slots().last() && hasRoom() && knowsConfiguration()) {
-      next = send(next, paxos.slots().last() + 1);
+      if (mustRead(next)) {
+        break;
+      }
+      next = send(next, paxos.slots().last() + 1, paxos.slots()::valueAt);
     }
     if (chosenSent < paxos.learner().chosen()) {
       paxos.send(id, new Chosen(paxos.promised(), paxos.learner().chosen()));
       chosenSent = paxos.learner().chosen();
+    }
+  }
+
+  /// Requests the values from this slot on if they are evicted, and returns whether they are.
+  private boolean mustRead(long slot) {
+    boolean isEvicted = slot <= paxos.slots().base();
+    if (isEvicted && !awaitsRead) {
+      awaitsRead = true;
+      paxos.effects().emit(new Event.EntriesNeeded(id, slot));
+    }
+    return isEvicted;
+  }
+
+  /// Sends values that were read from the disk, as far as they are still the next ones.
+  void valuesRead(long first, long end, LongFunction<Value> read) {
+    awaitsRead = false;
+    while (first <= gap && gap < Math.min(end, gapEnd)) {
+      gap = send(gap, Math.min(end, gapEnd), read);
+      retransmits = false;
+    }
+    while (first <= next && next < end && knowsConfiguration()) {
+      next = send(next, end, read);
     }
   }
 
@@ -201,13 +234,13 @@ final class Peer implements FollowerProgress {
   }
 
   /// Sends slots up to the next configuration. Returns the first one that was not sent.
-  private long send(long first, long end) {
+  private long send(long first, long end, LongFunction<Value> source) {
     List<Value> values = new ArrayList<>();
     long bytes = 0;
     long slot = first;
     boolean more = true;
     while (more && slot < end) {
-      Value value = paxos.slots().at(slot).accepted().value();
+      Value value = source.apply(slot);
       int size = value.content().size();
       more = values.isEmpty() || bytes + size <= paxos.options().maxMessageBytes();
       if (more) {

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The accepted values of a node, for the slots after a base. There may be gaps: a node that was
-/// away for long accepts new slots before it has the millions that it lacks. So a gap costs neither
-/// memory nor time.
+/// The accepted values of a node, for the slots after a base, which is the last evicted one. There
+/// may be gaps: a node that was away for long accepts new slots before it has the millions that it
+/// lacks. So a gap costs neither memory nor time.
 ///
 /// A slot is *durable* when the write with its value is complete. If the slot gets another value,
 /// it is not durable until that is written, too.
@@ -61,6 +61,10 @@ final class Slots {
   /// A slot that is known to hold a value.
   Slot at(long slot) {
     return get(slot).orElseThrow();
+  }
+
+  Value valueAt(long slot) {
+    return at(slot).accepted().value();
   }
 
   /// All values, in order.

@@ -1,5 +1,7 @@
 package io.quorate.protocol.raft;
 
+import io.quorate.bytes.InvariantViolation;
+import io.quorate.protocol.Event;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.leadership.FollowerProgress;
 import io.quorate.protocol.raft.Progress.Asking;
@@ -22,6 +24,9 @@ final class Peer implements FollowerProgress {
   private boolean mayRetransmit;
   private long commitSent;
   private long round;
+
+  /// Evicted entries were requested since the last heartbeat.
+  private boolean awaitsRead;
 
   /// The server votes for no other until then. The possible clock drift is subtracted already.
   private long leaseUntil = Long.MIN_VALUE;
@@ -77,7 +82,7 @@ final class Peer implements FollowerProgress {
 
   /// The leader's log may have dropped the entries to send next.
   void compacted() {
-    long base = raft.log().base().index();
+    long base = raft.log().baseIndex();
     if (progress.next() <= base && !(progress instanceof Installing)) {
       progress = new Installing(base);
     }
@@ -118,6 +123,7 @@ final class Peer implements FollowerProgress {
     round = Math.max(round, answeredRound);
     if (mayRetransmit) {
       mayRetransmit = false;
+      awaitsRead = false;
       retransmit();
     }
   }
@@ -144,7 +150,7 @@ final class Peer implements FollowerProgress {
     switch (progress) {
       case Probing probing -> {
         if (probing.mayAsk()) {
-          append(probing.next(), probing.repeats() ? List.of() : nextEntries());
+          append(probing.next(), probing.repeats() || isNextEvicted() ? List.of() : nextEntries());
           probing.asked();
         }
       }
@@ -162,18 +168,56 @@ final class Peer implements FollowerProgress {
   private void pipeline(Replicating replicating) {
     while (replicating.next() <= raft.log().lastIndex()
         && replicating.hasRoom(raft.options().windowBytes())) {
-      List<Entry> entries = nextEntries();
-      append(replicating.next(), entries);
-      long bytes = 0;
-      for (Entry entry : entries) {
-        bytes += entry.content().size();
+      if (isNextEvicted()) {
+        requestRead();
+        break;
       }
-      replicating.sent(entries.getLast().index(), bytes);
+      send(replicating, nextEntries());
     }
     long committed = Math.min(raft.log().commit(), replicating.next() - 1);
     if (commitSent < committed) {
       raft.send(id, new Committed(raft.term(), raft.log().idAt(committed)));
       commitSent = committed;
+    }
+  }
+
+  private void send(Replicating replicating, List<Entry> entries) {
+    append(replicating.next(), entries);
+    long bytes = 0;
+    for (Entry entry : entries) {
+      bytes += entry.content().size();
+    }
+    replicating.sent(entries.getLast().index(), bytes);
+  }
+
+  private boolean isNextEvicted() {
+    return progress.next() <= raft.log().evicted();
+  }
+
+  private void requestRead() {
+    if (!awaitsRead) {
+      awaitsRead = true;
+      raft.effects().emit(new Event.EntriesNeeded(id, progress.next()));
+    }
+  }
+
+  /// Sends entries that were read from the disk, if they are still the next ones.
+  void entriesRead(List<Entry> read) {
+    awaitsRead = false;
+    if (progress instanceof Replicating replicating
+        && replicating.next() == read.getFirst().index()) {
+      for (Entry entry : read) {
+        if (entry.term() != raft.log().termAt(entry.index())) {
+          throw new InvariantViolation(
+              "the disk has entry %s instead of %s"
+                  .formatted(entry.id(), raft.log().idAt(entry.index())));
+        }
+      }
+      for (List<Entry> rest = read; !rest.isEmpty(); ) {
+        List<Entry> message = RaftLog.prefix(rest, raft.options().maxMessageBytes());
+        send(replicating, message);
+        rest = rest.subList(message.size(), rest.size());
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import io.quorate.protocol.Effect;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineOptions;
 import io.quorate.protocol.Event;
+import io.quorate.protocol.EvictedEntries;
 import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.Input;
 import io.quorate.protocol.NodeId;
@@ -81,10 +82,27 @@ public final class Raft implements Engine {
       RaftState state,
       long commitIndex,
       ForgottenLog forgotten) {
+    this(
+        self,
+        options,
+        state,
+        commitIndex,
+        forgotten,
+        new EvictedEntries(state.base().index(), state.base().term()));
+  }
+
+  /// @param evicted further entries of the log, up to the base of `state`
+  public Raft(
+      NodeId self,
+      EngineOptions options,
+      RaftState state,
+      long commitIndex,
+      ForgottenLog forgotten,
+      EvictedEntries evicted) {
     this.self = self;
     this.options = options;
     this.timeouts = new Timeouts(options.electionTimeout(), options.heartbeatInterval());
-    this.log = new RaftLog(state.base(), state.snapshot(), state.entries());
+    this.log = new RaftLog(evicted, state.snapshot(), state.entries());
     log.commitTo(commitIndex);
     this.forgottenEnd = new EntryId(forgotten.lastTerm(), forgotten.lastIndex());
     HardState hardState = state.hardState();
@@ -121,9 +139,16 @@ public final class Raft implements Engine {
         case Input.Connected(var peer) -> role.connected(peer);
         case Input.Disconnected(var peer) -> role.disconnected(peer);
         case Input.Unresponsive(var peer) -> role.unresponsive(peer);
-        case Input.Snapshotted(var index, var keptEntries, var keptBytes) -> {
-          log.compact(index, keptEntries, keptBytes);
+        case Input.Snapshotted(var index, var keptEntries) -> {
+          log.compact(index, keptEntries);
           role.compacted();
+        }
+        case Input.EntriesRead(var member, var read) -> {
+          if (role instanceof Leader leader) {
+            leader
+                .findPeer(member)
+                .ifPresent(peer -> peer.entriesRead(((RaftWrite) read).entries()));
+          }
         }
         case Input.SnapshotReceived(var head, var sourceEpoch) -> install(head, sourceEpoch);
         case Input.Persisted(var number) -> {
@@ -147,7 +172,7 @@ public final class Raft implements Engine {
         role.title(),
         term(),
         role.leader(),
-        log.base().index(),
+        log.baseIndex(),
         log.lastIndex(),
         log.commit(),
         members.configuration(),
@@ -207,8 +232,28 @@ public final class Raft implements Engine {
   }
 
   @Override
-  public long baseEpoch() {
-    return log.base().term();
+  public long epochAt(long index) {
+    return log.termAt(index);
+  }
+
+  @Override
+  public void evict(long index) {
+    log.evict(index);
+  }
+
+  @Override
+  public long evictedIndex() {
+    return log.evicted();
+  }
+
+  @Override
+  public long matchIndex(NodeId member) {
+    return role.matchIndex(member);
+  }
+
+  @Override
+  public long lowestMatchIndex() {
+    return role.lowestMatchIndex();
   }
 
   /// If no entry is left, nothing else would tell a start how far the snapshot must reach.
@@ -221,7 +266,7 @@ public final class Raft implements Engine {
 
   @Override
   public RaftWrite retainedLog() {
-    List<Entry> entries = log.from(log.base().index() + 1, Long.MAX_VALUE);
+    List<Entry> entries = log.from(log.evicted() + 1, Long.MAX_VALUE);
     return new RaftWrite(Optional.empty(), Optional.empty(), entries);
   }
 

@@ -2,6 +2,7 @@ package io.quorate.protocol.raft;
 
 import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.Content;
+import io.quorate.protocol.EvictedEntries;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.protocol.leadership.ConfigurationHistory;
 import java.util.ArrayDeque;
@@ -11,13 +12,13 @@ import java.util.List;
 /// The log of one server, from the first entry after its base to the last.
 ///
 /// ```
-/// base <= ... reported <= commit ... last
-///                     durable <= written <= last
+/// base <= evicted <= reported <= commit ... last
+///         evicted <= durable <= written <= last
 /// ```
 ///
-/// Entries that a snapshot covers are dropped, which moves the base ([#compact]). When a snapshot
-/// of another server replaces entries that this log lacks, the log starts anew after it
-/// ([#restartAt]).
+/// Evicted entries are only on the disk. Entries that a snapshot covers are dropped, which moves
+/// the base ([#compact]). When a snapshot of another server replaces entries that this log lacks,
+/// the log starts anew after it ([#restartAt]).
 ///
 /// Entries are *written* when they were handed out as part of a write, and *durable* when that
 /// write is complete. A completion names its write, not an index: if the entries of the write were
@@ -26,8 +27,11 @@ import java.util.List;
 final class RaftLog {
   private record WriteInFlight(long number, long lastIndex) {}
 
-  private EntryId base;
-  private final Entries entries;
+  private final EvictedEntries evicted;
+
+  /// The entries after the evicted ones.
+  private final ArrayList<Entry> entries;
+
   private final ConfigurationHistory configurations;
   private final ArrayDeque<WriteInFlight> inFlight = new ArrayDeque<>();
   private long written;
@@ -40,11 +44,16 @@ final class RaftLog {
 
   /// @param snapshot what it covers is committed and applied already
   RaftLog(EntryId base, SnapshotHead snapshot, List<Entry> durableEntries) {
-    this.base = base;
-    this.entries = new Entries(durableEntries);
+    this(new EvictedEntries(base.index(), base.term()), snapshot, durableEntries);
+  }
+
+  /// @param evicted the entries before `durableEntries`; the snapshot covers them
+  RaftLog(EvictedEntries evicted, SnapshotHead snapshot, List<Entry> durableEntries) {
+    this.evicted = evicted;
+    this.entries = new ArrayList<>(durableEntries);
     this.configurations = new ConfigurationHistory(snapshot.index(), snapshot.configuration());
     durableEntries.forEach(this::followConfiguration);
-    long expected = base.index();
+    long expected = evicted.last();
     for (Entry entry : durableEntries) {
       InvariantViolation.unless(
           entry.index() == ++expected, "entry %s is at index %d of the log", entry, expected);
@@ -55,15 +64,24 @@ final class RaftLog {
     reported = snapshot.index();
     covered = snapshot.index();
     InvariantViolation.unless(
-        base.index() <= snapshot.index() && snapshot.index() <= lastIndex(),
+        evicted.last() <= snapshot.index() && snapshot.index() <= lastIndex(),
         "a log from %s to %s does not reach from the snapshot at %d",
-        base,
+        base(),
         last(),
         snapshot.index());
   }
 
   EntryId base() {
-    return base;
+    return idAt(evicted.base());
+  }
+
+  long baseIndex() {
+    return evicted.base();
+  }
+
+  /// The entry before the first one in memory.
+  long evicted() {
+    return evicted.last();
   }
 
   EntryId last() {
@@ -71,7 +89,7 @@ final class RaftLog {
   }
 
   long lastIndex() {
-    return base.index() + entries.size();
+    return evicted.last() + entries.size();
   }
 
   long durable() {
@@ -92,7 +110,7 @@ final class RaftLog {
 
   /// The term at an index from the base to the last.
   long termAt(long index) {
-    return index == base.index() ? base.term() : entries.term(position(index));
+    return index <= evicted.last() ? evicted.epochAt(index) : entry(index).term();
   }
 
   EntryId idAt(long index) {
@@ -103,10 +121,10 @@ final class RaftLog {
   /// in a log that holds an entry of `term` at `index`. Never before the base.
   EntryId lastAtMost(long index, long term) {
     long candidate = Math.min(index, lastIndex());
-    while (candidate > base.index() && termAt(candidate) > term) {
+    while (candidate > baseIndex() && termAt(candidate) > term) {
       candidate--;
     }
-    return idAt(Math.max(candidate, base.index()));
+    return idAt(Math.max(candidate, baseIndex()));
   }
 
   /// The configurations in this log. The last one is in force, committed or not (Raft §6). Only
@@ -124,18 +142,23 @@ final class RaftLog {
     }
   }
 
-  /// Entries from `index` on that fit into `bytes`; at least one, if there is one.
+  /// Entries from `index` on that fit into `bytes`; at least one, if there is one. None is evicted.
   List<Entry> from(long index, long bytes) {
-    long end = index;
+    return prefix(entries.subList(position(index), entries.size()), bytes);
+  }
+
+  /// The first of these entries that fit into `bytes`; at least one, if there is one.
+  static List<Entry> prefix(List<Entry> all, long bytes) {
+    int end = 0;
     long taken = 0;
-    while (end <= lastIndex()) {
-      taken += entries.contentSize(position(end));
-      if (end > index && taken > bytes) {
+    while (end < all.size()) {
+      taken += all.get(end).content().size();
+      if (end > 0 && taken > bytes) {
         break;
       }
       end++;
     }
-    return range(index, end);
+    return List.copyOf(all.subList(0, end));
   }
 
   /// Adds an entry to a leader's own log (Raft §5.3, leader append-only).
@@ -170,7 +193,7 @@ final class RaftLog {
   private void truncateFrom(long index) {
     InvariantViolation.unless(
         index > commit, "cannot replace entry %d: the log is committed up to %d", index, commit);
-    entries.dropFrom(position(index));
+    entries.subList(position(index), entries.size()).clear();
     configurations.truncateFrom(index);
     written = Math.min(written, index - 1);
     durable = Math.min(durable, index - 1);
@@ -183,8 +206,8 @@ final class RaftLog {
   }
 
   /// Drops the entries up to `index`, which a durable snapshot covers, except the last
-  /// `keptEntries` of them, as far as these fit into `keptBytes`.
-  void compact(long index, long keptEntries, long keptBytes) {
+  /// `keptEntries` of them.
+  void compact(long index, long keptEntries) {
     InvariantViolation.unless(
         index <= Math.min(reported, durable),
         "a snapshot reaches %d, but only %d was reported and %d is durable",
@@ -192,17 +215,22 @@ final class RaftLog {
         reported,
         durable);
     covered = Math.max(covered, index);
-    long end = index;
-    for (long bytes = 0; end > base.index(); end--) {
-      bytes += entries.contentSize(position(end));
-      if (bytes > keptBytes || index - end >= keptEntries) {
-        break;
-      }
+    long end = index - keptEntries;
+    if (end > baseIndex()) {
+      evict(end);
+      evicted.dropUpTo(end);
     }
-    if (end > base.index()) {
-      EntryId newBase = idAt(end);
-      entries.dropBefore(position(end + 1));
-      base = newBase;
+  }
+
+  /// See [io.quorate.protocol.Engine#evict].
+  void evict(long index) {
+    long end = Math.min(index, Math.min(reported, durable));
+    if (end > evicted.last()) {
+      List<Entry> first = entries.subList(0, position(end + 1));
+      for (Entry entry : first) {
+        evicted.extendTo(entry.index(), entry.term());
+      }
+      first.clear();
     }
   }
 
@@ -211,8 +239,8 @@ final class RaftLog {
     EntryId id = EntryId.endOf(snapshot);
     InvariantViolation.unless(
         id.index() > commit, "a snapshot at %s for a log committed up to %d", id, commit);
-    base = id;
-    entries.dropBefore(entries.size());
+    evicted.restartAt(id.index(), id.term());
+    entries.clear();
     configurations.restartAt(id.index(), snapshot.configuration());
     inFlight.clear();
     written = id.index();
@@ -269,7 +297,6 @@ final class RaftLog {
       contents.add(entry(index).content());
     }
     reported = commit;
-    entries.packBefore(position(Math.min(reported, written) + 1));
     return contents;
   }
 
@@ -278,10 +305,10 @@ final class RaftLog {
   }
 
   private int position(long index) {
-    return Math.toIntExact(index - base.index() - 1);
+    return Math.toIntExact(index - evicted.last() - 1);
   }
 
   private List<Entry> range(long fromInclusive, long toExclusive) {
-    return entries.range(position(fromInclusive), position(toExclusive));
+    return List.copyOf(entries.subList(position(fromInclusive), position(toExclusive)));
   }
 }

@@ -186,7 +186,7 @@ final class World {
             .snapshotHead(index)
             .orElseThrow(() -> new NoEffectException(id + " does not know the members then"));
     server.disk.snapshot(head);
-    input(Kind.NODE, server, new Input.Snapshotted(index, 0, 0), "has made a " + head);
+    input(Kind.NODE, server, new Input.Snapshotted(index, 0), "has made a " + head);
   }
 
   /// The newest snapshot of another server is durable on this one.

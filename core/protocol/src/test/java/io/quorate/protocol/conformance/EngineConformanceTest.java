@@ -101,7 +101,7 @@ class EngineConformanceTest {
     group.input(ONE, group.propose("a", "b"));
     long covered = group.status(ONE).commitIndex();
     SnapshotHead head = group.engine(ONE).snapshotHead(covered).orElseThrow();
-    group.input(ONE, new Input.Snapshotted(covered, 0, 0));
+    group.input(ONE, new Input.Snapshotted(covered, 0));
     assertThat(group.engine(ONE).hasCatchingUpFollower()).isFalse();
 
     group.joinAgain(THREE);
@@ -244,7 +244,7 @@ class EngineConformanceTest {
     long applied = group.status(ONE).commitIndex();
     SnapshotHead head = group.engine(ONE).snapshotHead(applied).orElseThrow();
     group.disk(ONE).snapshot(head);
-    group.input(ONE, new Input.Snapshotted(applied, 0, 0));
+    group.input(ONE, new Input.Snapshotted(applied, 0));
     assertThat(group.status(ONE).baseIndex()).isEqualTo(applied);
     group.start(THREE);
     group.expire(ONE, Timer.HEARTBEAT);

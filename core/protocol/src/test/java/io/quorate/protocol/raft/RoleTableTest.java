@@ -142,7 +142,7 @@ class RoleTableTest {
     inputs.add(new Input.Read(7));
     inputs.add(new Input.SnapshotReceived(new SnapshotHead(1, 1, TestServer.group(3))));
     inputs.add(new Input.SnapshotReceived(new SnapshotHead(4, 7, TestServer.group(3))));
-    inputs.add(new Input.Snapshotted(0, 0, 0));
+    inputs.add(new Input.Snapshotted(0, 0));
     for (Configuration target : List.of(TestServer.group(4), TestServer.group(1))) {
       inputs.add(new Input.ChangeMembers(new RequestId(1, 1), target, 9, false));
     }

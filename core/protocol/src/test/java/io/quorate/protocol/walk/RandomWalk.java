@@ -400,7 +400,7 @@ public final class RandomWalk {
           .ifPresent(head -> {
             server.disk.snapshot(head);
             server.inputs.add(
-                new Input.Snapshotted(index, random.nextInt(10), random.nextInt(300)));
+                new Input.Snapshotted(index, random.nextInt(10)));
           });
     } else if (random.nextBoolean() && server.writing.isEmpty()) {
       rules.drop(server.disk, engine);

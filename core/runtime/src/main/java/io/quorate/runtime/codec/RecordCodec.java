@@ -307,6 +307,18 @@ public final class RecordCodec {
         .u64(transaction.sequence());
   }
 
+  /// The number of entries in a record, without decoding them.
+  public static int entryCount(LogRecord record) {
+    if (record.type() != RAFT_ENTRIES && record.type() != PAXOS_ACCEPTED) {
+      return 0;
+    }
+    Decoder<MalformedException> in = Decoder.of(record.content(), MalformedException::new);
+    if (record.type() == RAFT_ENTRIES) {
+      var _ = in.u64();
+    }
+    return in.u32();
+  }
+
   /// @throws MalformedException if the record is malformed
   public static NodeRecord decode(LogRecord record) {
     Decoder<MalformedException> in = Decoder.of(record.content(), MalformedException::new);

@@ -6,6 +6,7 @@ import io.quorate.runtime.log.NodeLog;
 import io.quorate.runtime.peer.Peers;
 import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.port.Ports;
+import io.quorate.runtime.recovery.EntryIndex;
 import java.util.List;
 
 /// The basic parts of a replica. A constructor takes out those that its class needs.
@@ -19,7 +20,8 @@ public record GroupState(
     Quiescence quiescence,
     KnownLeader leader,
     ApplyQueue applyQueue,
-    HeldEntries heldEntries) {
+    HeldEntries heldEntries,
+    EntryIndex entryIndex) {
   /// @param configurations see [KnownMembers#KnownMembers]
   public static GroupState create(
       NodeContext context,
@@ -29,6 +31,7 @@ public record GroupState(
       long group,
       Engine engine,
       List<Configuration> configurations,
+      EntryIndex entryIndex,
       Mailbox mailbox) {
     Quiescence quiescence = new Quiescence(group, mailbox, peers.heartbeats());
     ApplyQueue applyQueue = new ApplyQueue(context, background, mailbox, engine.status());
@@ -40,6 +43,7 @@ public record GroupState(
         quiescence,
         new KnownLeader(context, peers, group, quiescence),
         applyQueue,
-        new HeldEntries(log.entryMemory(), applyQueue));
+        new HeldEntries(log.entryMemory(), log.replay(), applyQueue),
+        entryIndex);
   }
 }

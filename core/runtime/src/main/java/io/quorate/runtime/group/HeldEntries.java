@@ -5,11 +5,12 @@ import io.quorate.protocol.Content;
 import io.quorate.protocol.Event;
 import io.quorate.runtime.SnapshotOptions;
 import io.quorate.runtime.log.EntryMemory;
+import io.quorate.runtime.log.ReplayBudget;
 import java.util.Arrays;
 
 /// Charges the committed entries that a replica holds in memory to its part of the account of the
-/// logs. An entry counts until it is applied and the log has dropped it. Entries that are not
-/// committed yet are limited at their leader, as commands without an outcome.
+/// logs. An entry counts until it is applied and evicted. Entries that are not committed yet are
+/// limited at their leader, as commands without an outcome.
 ///
 /// Owned by the node's thread.
 public final class HeldEntries {
@@ -17,12 +18,12 @@ public final class HeldEntries {
   private static final long MARK_BYTES_MAX = 4096;
 
   private final EntryMemory entryMemory;
+  private final ReplayBudget replay;
   private final ApplyQueue applyQueue;
   private final Account account;
   private final long markBytes;
 
   // The marks: the ascending indexes of some held entries, and the value of totalBytes after each.
-  // They live as long as the entries, so objects would be garbage in the old generation.
   private long[] markIndexes = new long[0];
   private long[] markTotals = new long[0];
   private int markCount;
@@ -40,8 +41,9 @@ public final class HeldEntries {
 
   private long releasedIndex;
 
-  HeldEntries(EntryMemory entryMemory, ApplyQueue applyQueue) {
+  HeldEntries(EntryMemory entryMemory, ReplayBudget replay, ApplyQueue applyQueue) {
     this.entryMemory = entryMemory;
+    this.replay = replay;
     this.applyQueue = applyQueue;
     this.account = entryMemory.newGroupPart();
     this.markBytes = Math.min(MARK_BYTES_MAX, account.bytesMax() / 64);
@@ -61,7 +63,6 @@ public final class HeldEntries {
       }
     }
     account.add(totalBytes - before);
-    entryMemory.changed(totalBytes - before);
   }
 
   private void addMark() {
@@ -93,7 +94,7 @@ public final class HeldEntries {
   }
 
   /// The memory of the held entries after this index.
-  public long bytesAfter(long index) {
+  private long bytesAfter(long index) {
     if (index >= lastIndex) {
       return 0;
     }
@@ -101,13 +102,14 @@ public final class HeldEntries {
     return totalBytes - (marks == 0 ? releasedBytes : markTotals[marks - 1]);
   }
 
-  public long unappliedBytes() {
+  private long unappliedBytes() {
     return bytesAfter(applyQueue.appliedIndex());
   }
 
   /// Whether the replica must take no more entries or commands; see [EntryMemory#isFullFor].
   public boolean isFull() {
-    return !entryMemory.hasRoom() && entryMemory.isFullFor(unappliedBytes());
+    return replay.isExhausted()
+        || (!entryMemory.hasRoom() && entryMemory.isFullFor(unappliedBytes()));
   }
 
   public void close() {

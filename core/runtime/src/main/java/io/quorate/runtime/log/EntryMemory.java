@@ -3,52 +3,30 @@ package io.quorate.runtime.log;
 import io.quorate.memory.Account;
 import io.quorate.memory.MemoryAccounts;
 import io.quorate.memory.Share;
-import java.util.function.BooleanSupplier;
 
-/// Keeps the [entries that replicas hold][io.quorate.runtime.group.HeldEntries] within the account
-/// [Share#LOG].
+/// Divides the account [Share#LOG] of a node.
 ///
-/// | entries | when the account is full |
-/// | --- | --- |
-/// | applied | the groups that hold most take a snapshot and keep no entries |
-/// | committed, and not applied yet | their replica [takes no more][#isFullFor] |
-///
-/// The account is overdrawn while these snapshots are written, and by up to twice its size while a
-/// member fetches a snapshot: that member needs the entries that follow. The caches and the views
-/// lend the memory: each of their accounts is charged half of the overdraft.
+/// | use | limit | beyond it |
+/// | --- | --- | --- |
+/// | entries that are committed and not applied | the account | their replica [takes no more][#isFullFor] |
+/// | the cache: applied entries that a follower has not acknowledged | a quarter, and 8 MiB | they are evicted |
+/// | indexes of the entries on the disk | a quarter | logs drop old entries that snapshots cover |
 ///
 /// Owned by the node's thread.
 public final class EntryMemory {
-  /// The greatest overdraft, in multiples of the account's size.
-  private static final int OVERDRAFT_MAX = 2;
+  private static final long CACHE_BYTES_MAX = 8 << 20;
 
-  /// From this overdraft on, replicas wait for queued snapshots. It is above [#OVERDRAFT_MAX],
-  /// where snapshots only begin while a member fetches one. Otherwise followers would refuse
-  /// entries at once, fall behind, and cause the next fetch.
-  private static final int OVERDRAFT_WHILE_QUEUED = OVERDRAFT_MAX + 1;
-
-  /// Less than this fraction of the account is little: too little growth for another check, and too
-  /// few unapplied entries to be the cause of a full account.
+  /// Unapplied entries below this fraction of the account are not the cause of its shortage.
   private static final int LITTLE = 16;
 
-  private final BooleanSupplier isAnyFetched;
-  private final BooleanSupplier areSnapshotsQueued;
   private final Account account;
-  private final Account loanOfCaches;
-  private final Account loanOfViews;
+  private final Account indexes;
+  private final long quarter;
 
-  /// The bytes that were committed or applied since the last check.
-  private long changedBytes;
-
-  /// @param isAnyFetched whether a member fetches a snapshot of any group of the node
-  /// @param areSnapshotsQueued whether a group waits for its turn to take a snapshot
-  public EntryMemory(
-      MemoryAccounts memory, BooleanSupplier isAnyFetched, BooleanSupplier areSnapshotsQueued) {
-    this.areSnapshotsQueued = areSnapshotsQueued;
-    this.isAnyFetched = isAnyFetched;
+  EntryMemory(MemoryAccounts memory) {
     this.account = memory.of(Share.LOG);
-    this.loanOfCaches = memory.of(Share.CACHES).part();
-    this.loanOfViews = memory.of(Share.VIEWS).part();
+    this.indexes = account.part();
+    this.quarter = account.bytesMax() / 4;
   }
 
   /// An empty part of the account for the entries of a new replica.
@@ -56,57 +34,29 @@ public final class EntryMemory {
     return account.part();
   }
 
+  /// Whether no replica has to wait.
   public boolean hasRoom() {
-    return account.room() > 0;
+    return account.room() > quarter;
   }
 
-  /// Entries that take this much memory were committed, or applied.
-  public void changed(long bytes) {
-    changedBytes += bytes;
-  }
-
-  /// Whether a replica must take no more entries or commands. One with little to apply may use the
-  /// overdraft, so that a group that cannot apply does not stop the others.
-  ///
-  /// One that has applied all its entries takes more even beyond the overdraft: they may be needed
-  /// to free space for a snapshot. But it waits for snapshots that are queued. Many groups can fill
-  /// their logs faster than they take turns to replace them.
+  /// Whether a replica must take no more entries or commands. The last quarter is for those with
+  /// little to apply, so that a group that cannot apply does not stop the others. One that has
+  /// applied everything always takes more.
   public boolean isFullFor(long unappliedBytes) {
-    if (hasRoom()) {
-      return false;
-    }
-    if (unappliedBytes == 0) {
-      return isOverdrawnBy(OVERDRAFT_WHILE_QUEUED) && areSnapshotsQueued.getAsBoolean();
-    }
-    boolean mayOverdraw =
-        unappliedBytes < account.bytesMax() / LITTLE || isAnyFetched.getAsBoolean();
-    return !mayOverdraw || isOverdrawnBy(OVERDRAFT_MAX);
+    boolean isLittle = unappliedBytes < account.bytesMax() / LITTLE;
+    return unappliedBytes > 0 && account.room() <= (isLittle ? 0 : quarter);
   }
 
-  private boolean isOverdrawnBy(int multiple) {
-    return -account.room() / multiple >= account.bytesMax();
+  /// The cache gives way to entries that wait to be applied.
+  public boolean isCacheFull() {
+    return account.bytes() - indexes.bytes() > Math.min(CACHE_BYTES_MAX, quarter);
   }
 
-  /// Charges the overdraft to the accounts that lend it.
-  ///
-  /// @return whether the node has to compare its applied entries with [#appliedBytesMax]
-  public boolean run() {
-    long overdraft = Math.max(0, -account.room());
-    long loan = Math.min(overdraft / 2, account.bytesMax());
-    loanOfCaches.set(loan);
-    loanOfViews.set(loan);
-    if (overdraft == 0 || changedBytes <= account.bytesMax() / LITTLE) {
-      return false;
-    }
-    changedBytes = 0;
-    return true;
+  public void indexChanged(long bytes) {
+    indexes.add(bytes);
   }
 
-  /// The memory that the applied entries of all groups may take: what the unapplied ones leave, and
-  /// at least a quarter of the limit. Otherwise a group that cannot apply would cause one snapshot
-  /// after the other in all groups.
-  public long appliedBytesMax(long unappliedBytes) {
-    long limit = account.bytesMax() * (isAnyFetched.getAsBoolean() ? 1 + OVERDRAFT_MAX : 1);
-    return Math.max(limit - unappliedBytes, limit / 4);
+  public boolean areIndexesTooLarge() {
+    return indexes.bytes() > quarter;
   }
 }

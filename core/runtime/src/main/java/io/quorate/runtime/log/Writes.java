@@ -4,18 +4,22 @@ import io.quorate.bytes.InvariantViolation;
 import io.quorate.runtime.port.Ports;
 import io.quorate.wal.LogRecord;
 import io.quorate.wal.OperationMeter;
+import io.quorate.wal.RecordLocation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// What a node writes to its log, and the actions that wait for it. The records of one run are one
 /// batch, with one sync.
 ///
-/// Owned by the node's thread, except for [#durable].
+/// Owned by the node's thread, except for [#located] and [#durable].
 public final class Writes {
   /// How many batches may be under way. While a disk stalls the node continues: further records
   /// gather and become the next batch.
@@ -26,7 +30,14 @@ public final class Writes {
   public static final int WAITING_MAX = 1 << 18;
 
   /// Records on their way to the disk, and the actions that wait for them.
-  private record Batch(long ticket, long begunAt, long bytes, List<Runnable> completions) {}
+  private record Batch(
+      long ticket,
+      long begunAt,
+      long bytes,
+      List<Consumer<RecordLocation>> indexers,
+      List<Runnable> completions) {}
+
+  private static final Consumer<RecordLocation> NOT_INDEXED = _ -> {};
 
   private final Ports.Log log;
   private final long bytesMax;
@@ -35,6 +46,12 @@ public final class Writes {
   private List<LogRecord> records = new ArrayList<>();
   private List<Runnable> completions = new ArrayList<>();
   private long ticket;
+
+  /// For each of the records, what gets its location.
+  private List<Consumer<RecordLocation>> indexers = new ArrayList<>();
+
+  /// The locations of the durable records that are not [completed][#complete] yet.
+  private final Queue<RecordLocation> locations = new ConcurrentLinkedQueue<>();
 
   /// Bytes of the records that were not given to the log yet.
   private long bytesAdded;
@@ -68,7 +85,13 @@ public final class Writes {
   }
 
   public void add(LogRecord record) {
+    add(record, NOT_INDEXED);
+  }
+
+  /// @param indexer gets the record's location before any action learns that it is durable
+  public void add(LogRecord record, Consumer<RecordLocation> indexer) {
     records.add(record);
+    indexers.add(indexer);
     long bytes = record.content().encodedLength();
     bytesAdded += bytes;
     bytesWaiting += bytes;
@@ -97,6 +120,11 @@ public final class Writes {
     waiting++;
   }
 
+  /// Where the next records are. Precedes [#durable], unless the log cannot be read.
+  public void located(List<RecordLocation> next) {
+    locations.addAll(next);
+  }
+
   /// All records up to this ticket are durable. May be called by any thread.
   public void durable(long upTo) {
     LongSupplier time = clock;
@@ -120,6 +148,10 @@ public final class Writes {
       Batch batch = underWay.remove();
       bytesWaiting -= batch.bytes;
       syncedBytes += batch.bytes;
+      for (Consumer<RecordLocation> indexer : batch.indexers) {
+        RecordLocation location = locations.poll();
+        indexer.accept(location != null ? location : RecordLocation.somewhereIn(log.segment()));
+      }
       run(batch.completions);
     }
   }
@@ -159,7 +191,8 @@ public final class Writes {
       }
       ticket++;
       log.write(ticket, records);
-      underWay.add(new Batch(ticket, now, bytesAdded, completions));
+      underWay.add(new Batch(ticket, now, bytesAdded, indexers, completions));
+      indexers = new ArrayList<>();
       bytesAdded = 0;
       records = new ArrayList<>();
       completions = new ArrayList<>();

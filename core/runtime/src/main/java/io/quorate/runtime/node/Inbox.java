@@ -3,6 +3,7 @@ package io.quorate.runtime.node;
 import io.quorate.bytes.Parcel;
 import io.quorate.net.HostPort;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.codec.Ancestry;
 import io.quorate.runtime.codec.GroupCopy;
 import io.quorate.runtime.codec.Inventory;
 import io.quorate.runtime.codec.MalformedException;
@@ -26,10 +27,12 @@ import io.quorate.runtime.replica.Replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +59,9 @@ final class Inbox {
   private final Foundings foundings;
   private BiConsumer<NodeId, MemberNotice> memberNotices = (_, _) -> {};
   private WriteFilter writeFilter = WriteFilter.ALL_COMMANDS;
+
+  /// The peers for which an inventory is being read.
+  private final Set<NodeId> awaitingInventory = new TreeSet<>();
 
   Inbox(
       NodeContext context,
@@ -190,23 +196,30 @@ final class Inbox {
 
   /// A node that stops has stopped to follow its peers, and will answer as an older copy.
   private void sendInventory(NodeId to, long number) {
-    if (versions.compares(to) && !ancestry.isStopping()) {
+    if (versions.compares(to) && !ancestry.isStopping() && awaitingInventory.add(to)) {
       SortedMap<Long, GroupCopy> groups =
           recovery.copies(context.self(), writeFilter, Inventory.WRITES_SENT);
       SortedSet<Long> runs = new TreeSet<>();
       marks.all().values().forEach(mark -> runs.add(mark.run()));
-      replicas
-          .all()
-          .forEach(replica -> groups.put(replica.group(), replica.copy(writeFilter, runs)));
-      Inventory own =
-          new Inventory(
-              false,
-              ancestry.own(),
-              marks.runs(),
-              groups,
-              recovery.releases().abstentions(groups),
-              recovery.dropped());
-      outbox.send(to, new PeerMessage.InventoryResponse(number, own));
+      Ancestry own = ancestry.own();
+      SortedSet<Long> allRuns = new TreeSet<>(marks.runs());
+      Consumer<SortedMap<Long, GroupCopy>> respond =
+          hosted -> {
+            awaitingInventory.remove(to);
+            groups.putAll(hosted);
+            Inventory inventory =
+                new Inventory(
+                    false,
+                    own,
+                    allRuns,
+                    groups,
+                    recovery.releases().abstentions(groups),
+                    recovery.dropped());
+            if (!ancestry.isStopping()) {
+              outbox.send(to, new PeerMessage.InventoryResponse(number, inventory));
+            }
+          };
+      new InventoryReads(replicas, writeFilter, runs, respond).proceed();
     }
   }
 }

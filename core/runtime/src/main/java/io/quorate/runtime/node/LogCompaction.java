@@ -1,35 +1,45 @@
 package io.quorate.runtime.node;
 
+import io.quorate.protocol.NodeId;
+import io.quorate.protocol.Write;
+import io.quorate.runtime.DiskSpace;
 import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.runtime.log.DiskState;
 import io.quorate.runtime.log.EntryMemory;
 import io.quorate.runtime.log.NodeLog;
+import io.quorate.runtime.log.ReplayBudget;
 import io.quorate.runtime.log.Writes;
 import io.quorate.runtime.peer.ClusterUpgrade;
+import io.quorate.runtime.peer.NodeHeartbeats;
+import io.quorate.runtime.peer.Peers;
 import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.RecoveredState;
+import io.quorate.runtime.replica.LogRetention;
 import io.quorate.runtime.replica.Replica;
 import io.quorate.wal.LogRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedSet;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.Set;
 
-/// Limits the length of a node's log, on the disk and in memory. All groups write into one log, so
-/// the group that needs the oldest segment decides which segments stay.
+/// Limits the length of a node's log, and what a start has to apply of it. All groups write into
+/// one log, so the group that needs the oldest segment decides which segments stay.
 ///
-/// Groups make the log shorter by taking snapshots
-/// ([io.quorate.runtime.snapshot.Snapshots#shortenLog]). A group with a short log is spared that
-/// when others have filled the segments: its entries are written once more, at the end. The more of
+/// Groups drop the entries in old segments, unless a member is behind and may need them. If no
+/// snapshot covers these entries, they take one. A group with a short log is spared that when
+/// others have filled the segments: its entries are written once more, at the end. The more of
 /// these copies there may be, the more segments the log keeps, so they are a small part of it.
 ///
 /// Owned by the node's thread.
 final class LogCompaction {
-  /// By this factor a group may need more segments while a member fetches a snapshot of it.
-  private static final int WHILE_FETCHED = 4;
+  /// By this factor a group may need more segments while a member is behind.
+  private static final int WHILE_BEHIND = 4;
 
   /// How often groups are asked for snapshots while the disk is full. An attempt that finds no room
   /// may make some for the next one.
@@ -49,6 +59,9 @@ final class LogCompaction {
   private final RecordCodec codec;
   private final DiskState disk;
   private final EntryMemory entryMemory;
+  private final ReplayBudget replay;
+  private final NodeContext context;
+  private final NodeHeartbeats heartbeats;
   private final ClusterUpgrade upgrade;
   private final RegisterGroups registers;
   private final Introductions introductions;
@@ -58,10 +71,16 @@ final class LogCompaction {
   private final CommitIndexes commitIndexes;
   private final int segmentsMax;
 
-  /// The replicas that need too old a segment, and whose logs are to be copied.
-  private final SequencedSet<Replica<?, ?>> toCopy = new LinkedHashSet<>();
+  /// The replicas that need too old a segment, each with the first one that it may keep.
+  private final SequencedMap<Replica<?, ?>, Long> toMove = new LinkedHashMap<>();
 
+  private final Set<NodeId> disconnected = new HashSet<>();
+
+  /// Whether a log is being read for its copy, or copies are on their way to the disk.
   private boolean areCopiesUnderWay;
+
+  private long copiedBytes;
+  private boolean hasCopied;
 
   /// The log's segment when its length was last checked.
   private long segmentSeen;
@@ -77,7 +96,7 @@ final class LogCompaction {
       Ports.Log port,
       RecoveredState recovery,
       NodeLog log,
-      ClusterUpgrade upgrade,
+      Peers peers,
       Replicas replicas,
       RegisterGroups registers,
       Introductions introductions,
@@ -89,17 +108,25 @@ final class LogCompaction {
     this.codec = log.codec();
     this.disk = log.disk();
     this.entryMemory = log.entryMemory();
-    this.upgrade = upgrade;
+    this.replay = log.replay();
+    this.context = context;
+    this.heartbeats = peers.heartbeats();
+    this.upgrade = peers.upgrade();
     this.replicas = replicas;
     this.registers = registers;
     this.introductions = introductions;
     this.segmentsMax = context.options().snapshots().segmentsMax();
   }
 
+  void setConnected(NodeId peer, boolean isConnected) {
+    var _ = isConnected ? disconnected.remove(peer) : disconnected.add(peer);
+  }
+
   /// Checks the limits.
   void run(long now) {
-    if (entryMemory.run()) {
-      limitMemory();
+    if (replay.claimCheck()) {
+      limitReplay();
+      limitIndexes();
     }
     if (!disk.isFull()) {
       relieveAt = now;
@@ -111,45 +138,61 @@ final class LogCompaction {
       segmentSeen = port.segment();
       limitSegments(segmentSeen);
     }
-    if (!toCopy.isEmpty() && !areCopiesUnderWay) {
-      copyNextLogs();
+    while (!toMove.isEmpty() && !areCopiesUnderWay) {
+      Map.Entry<Replica<?, ?>, Long> next = toMove.pollFirstEntry();
+      moveOn(next.getKey(), next.getValue());
+    }
+    if (hasCopied && !areCopiesUnderWay) {
+      hasCopied = false;
+      dropUnneededSegments();
     }
   }
 
-  /// Asks the groups with most applied entries for snapshots, if these entries take too much
-  /// memory. It frees only a quarter, so that the logs of the others grow until their snapshots
-  /// free as much.
-  private void limitMemory() {
-    long bytesMax =
-        entryMemory.appliedBytesMax(
-            replicas.all().stream().mapToLong(Replica::unappliedBytes).sum());
-    long appliedBytes = replicas.all().stream().mapToLong(Replica::replaceableBytes).sum();
-    if (appliedBytes <= bytesMax) {
+  /// Asks the groups with most entries to replay for snapshots, so that each snapshot covers much.
+  private void limitReplay() {
+    if (!replay.isExceeded()) {
       return;
     }
+    long bytes = replicas.all().stream().mapToLong(Replica::replayBytes).sum();
     List<Replica<?, ?>> largestFirst = new ArrayList<>(replicas.all());
-    largestFirst.sort(
-        Comparator.<Replica<?, ?>>comparingLong(Replica::replaceableBytes).reversed());
+    largestFirst.sort(Comparator.<Replica<?, ?>>comparingLong(Replica::replayBytes).reversed());
     for (Replica<?, ?> replica : largestFirst) {
-      if (appliedBytes <= bytesMax - bytesMax / 4) {
-        break;
+      if (replay.needsSnapshot(bytes, replica.replayBytes(), replica.snapshotBytes())) {
+        bytes -= replica.replayBytes();
+        replica.shortenReplay();
       }
-      appliedBytes -= replica.replaceableBytes();
-      replica.shortenLog();
+    }
+  }
+
+  private void limitIndexes() {
+    if (entryMemory.areIndexesTooLarge()) {
+      List<LogRetention> logs = replicas.all().stream().map(Replica::retention).toList();
+      double mean = logs.stream().mapToLong(LogRetention::indexMemory).average().orElse(0);
+      logs.stream().filter(log -> log.indexMemory() >= mean).forEach(LogRetention::shortenIndex);
     }
   }
 
   /// Checks the length after each new segment.
   private void limitSegments(long segment) {
     long shortLogBytes =
-        replicas.all().stream().filter(this::mayCopy).mapToLong(Replica::logBytes).sum();
+        replicas.all().stream().filter(this::mayCopy).mapToLong(Replica::replayBytes).sum();
     long limit = segmentsMax + COPIES_SHARE * shortLogBytes / port.segmentBytes();
+    boolean hasSpace = hasSpareSpace();
     for (Replica<?, ?> replica : replicas.all()) {
-      replica.segmentBegins(segment);
-      long max =
-          replica.isBeingFetched() ? Math.max(limit, WHILE_FETCHED * (long) segmentsMax) : limit;
-      if (segment - replica.firstNeededSegment() >= max) {
-        moveOn(replica);
+      replica.retention().segmentBegins(segment);
+      long age = segment - replica.firstNeededSegment();
+      if (age >= segmentsMax) {
+        boolean isNeeded =
+            replica.isBeingFetched()
+                || (hasSpace && hasMemberBehind(replica, segment - segmentsMax + 1));
+        long kept = isNeeded ? WHILE_BEHIND * (long) segmentsMax : segmentsMax;
+        replica.retention().dropCoveredBefore(segment - kept + 1);
+        long max = Math.max(limit, kept);
+        if (age >= max) {
+          writes.whenDurable(
+              () -> toMove.merge(replica, segment - max + 1, Math::max)); // after that drop
+          context.wakeUp();
+        }
       }
     }
     boolean hasOtherRecords = !registers.isEmpty() || !recovery.coordinator().isEmpty();
@@ -158,12 +201,23 @@ final class LogCompaction {
     }
   }
 
-  private void moveOn(Replica<?, ?> replica) {
-    if (mayCopy(replica)) {
-      toCopy.add(replica);
-    } else {
-      replica.shortenLog();
-    }
+  /// Entries for absent members never make the disk's space low.
+  private boolean hasSpareSpace() {
+    DiskSpace space = port.space();
+    long dataBytes = replicas.all().stream().mapToLong(Replica::storedBytes).sum();
+    return !disk.isFull()
+        && space.roomBytes() - 2 * port.segmentBytes() >= space.watermarkBytes(dataBytes);
+  }
+
+  /// A follower does not know what the others lack, but it may lead when an absent member returns.
+  private boolean hasMemberBehind(Replica<?, ?> replica, long segment) {
+    return replica.members().stream()
+        .anyMatch(member -> isAway(member) || replica.retention().isBehind(member, segment));
+  }
+
+  private boolean isAway(NodeId member) {
+    return heartbeats.isSilent(member)
+        || (disconnected.contains(member) && !heartbeats.wasHeardLately(member, context.now()));
   }
 
   /// Makes the groups leave the segments before this durable one, except for those that a member is
@@ -172,10 +226,10 @@ final class LogCompaction {
   /// @param awaitsFollowers whether to skip groups in which a voter would have to fetch a snapshot
   void vacateBefore(long segment, boolean awaitsFollowers) {
     for (Replica<?, ?> replica : replicas.all()) {
-      replica.segmentBegins(segment);
+      replica.retention().segmentBegins(segment);
       boolean waits = awaitsFollowers && !mayCopy(replica) && replica.leadsLaggingVoter();
       if (replica.firstNeededSegment() < segment && !replica.isBeingFetched() && !waits) {
-        moveOn(replica);
+        toMove.merge(replica, segment, Math::max);
       }
     }
     if (droppedBefore >= segment) {
@@ -191,7 +245,7 @@ final class LogCompaction {
     long bytesMax = Math.min(SHORT_LOG_BYTES, port.segmentBytes() / COPIES_SHARE);
     return replica.isSettled()
         || (replica.hasSnapshot()
-            && replica.logBytes() <= bytesMax
+            && replica.retention().bytes() <= bytesMax
             && !disk.isFull()
             && commitIndexes.isStoredFor(replica));
   }
@@ -208,39 +262,44 @@ final class LogCompaction {
     }
   }
 
-  private void copyNextLogs() {
-    long bytes = 0;
-    while (!toCopy.isEmpty() && bytes < COPIED_BYTES_PER_BATCH) {
-      Replica<?, ?> replica = toCopy.removeFirst();
-      if (replica.isHosted()) {
-        bytes += replica.logBytes();
-        if (!mayCopy(replica) || !writeAgain(replica)) {
-          shortenUnlessSettled(replica);
-        }
+  /// Makes a replica leave the segments before this one, by a copy of its log or by a snapshot.
+  private void moveOn(Replica<?, ?> replica, long segment) {
+    if (!replica.isHosted() || replica.firstNeededSegment() >= segment) {
+      return;
+    }
+    if (!mayCopy(replica)) {
+      replica.retention().dropBefore(segment);
+      return;
+    }
+    areCopiesUnderWay = true;
+    replica.readLog(log -> {
+      areCopiesUnderWay = false;
+      if (log.isPresent() && mayCopy(replica) && writeAgain(replica, log.get())) {
+        copied(replica.retention().bytes());
+      } else if (replica.isHosted()) {
+        replica.retention().dropBefore(segment);
       }
-    }
-    dropUnneededSegments();
-    if (!toCopy.isEmpty() && writes.hasBatch()) {
-      areCopiesUnderWay = true;
-      writes.whenDurable(() -> areCopiesUnderWay = false);
-    }
+    });
   }
 
-  private static void shortenUnlessSettled(Replica<?, ?> replica) {
-    if (!replica.isSettled()) {
-      replica.shortenLog();
+  private void copied(long bytes) {
+    hasCopied = true;
+    copiedBytes += bytes;
+    if (copiedBytes >= COPIED_BYTES_PER_BATCH && writes.hasBatch()) {
+      copiedBytes = 0;
+      areCopiesUnderWay = true;
+      writes.whenDurable(() -> areCopiesUnderWay = false);
     }
   }
 
   /// Writes what is left of a replica's log once more, so that it needs no old segment. This must
   /// be one record: after a crash the first of several records might be there alone, and would
   /// replace all entries that had followed it.
-  private boolean writeAgain(Replica<?, ?> replica) {
-    List<LogRecord> rest = codec.encodeWhole(replica.group(), replica.retainedLog());
+  private boolean writeAgain(Replica<?, ?> replica, Write log) {
+    List<LogRecord> rest = codec.encodeWhole(replica.group(), log);
     boolean isShort = rest.isEmpty() || (rest.size() == 1 && port.fits(rest.getFirst()));
     if (isShort) {
-      writes.addAll(rest);
-      replica.writtenAgain(port.segment());
+      replica.writeAgain(log, rest, port.segment());
       if (!replica.isSettled()) {
         commitIndexes.writtenAgain(replica);
       }

@@ -1,6 +1,7 @@
 package io.quorate.runtime.node;
 
 import io.quorate.runtime.codec.RecordCodec;
+import io.quorate.runtime.log.LogReads;
 import io.quorate.runtime.log.NodeLog;
 import io.quorate.runtime.log.Writes;
 import io.quorate.runtime.port.NodeContext;
@@ -47,6 +48,7 @@ final class LogErasure {
   private final SnapshotStore store;
   private final Writes writes;
   private final RecordCodec codec;
+  private final LogReads reads;
   private final RecoveredState recovery;
   private final Replicas replicas;
   private final LogCompaction compaction;
@@ -81,6 +83,7 @@ final class LogErasure {
     this.store = ports.snapshots();
     this.writes = log.writes();
     this.codec = log.codec();
+    this.reads = log.reads();
     this.recovery = recovery;
     this.replicas = replicas;
     this.compaction = compaction;
@@ -110,6 +113,9 @@ final class LogErasure {
 
   /// @return when to call again at the latest
   long run(long now) {
+    if (reads.takeDamage()) {
+      var _ = request(); // a start that finds the damaged segment would have to rebuild the disk
+    }
     if (ofFormerReplicas > begun && nextRoundAt == NEVER) {
       nextRoundAt = now + (hasRun ? DELAY_NANOS : DELAY_AT_START_NANOS);
     }

@@ -22,7 +22,6 @@ import io.quorate.runtime.codec.MemberNotice;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.event.EventNames;
 import io.quorate.runtime.event.NodeEvent;
-import io.quorate.runtime.log.EntryMemory;
 import io.quorate.runtime.log.NodeLog;
 import io.quorate.runtime.log.Writes;
 import io.quorate.runtime.peer.Fitness;
@@ -43,10 +42,10 @@ import io.quorate.runtime.request.RequestFuture;
 import io.quorate.runtime.request.RequestQueue;
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.LogRecord;
+import io.quorate.wal.RecordLocation;
 import io.quorate.wal.snapshot.FileReference;
 import io.quorate.wal.snapshot.Snapshot;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -116,11 +115,7 @@ public final class Node {
     this.ports = ports;
     this.recovery = recovery;
     this.context = new NodeContext(self, options, ports);
-    this.log =
-        NodeLog.create(
-            context,
-            ports.log(),
-            new EntryMemory(memory, replicas::isAnyFetched, this::areSnapshotsQueued));
+    this.log = NodeLog.create(context, ports.log(), memory, this::areSnapshotsQueued);
     this.writes = log.writes();
     this.peers = Peers.create(context, ports.network(), recovery, log, replicas::notSent);
     this.requests =
@@ -141,7 +136,7 @@ public final class Node {
             ports.log(),
             recovery,
             log,
-            peers.upgrade(),
+            peers,
             replicas,
             registers,
             introductions,
@@ -219,6 +214,7 @@ public final class Node {
                     engine,
                     known.log().configurations(),
                     known.segments(),
+                    known.log().index(),
                     known.snapshot()))
             .orElseGet(() ->
                 Replica.Start.founded(group, kind, engine, firstMembers, ports.log().segment()));
@@ -332,7 +328,7 @@ public final class Node {
     }
     return replicas
         .get(group)
-        .map(replica -> replica.copy(WriteFilter.ALL_COMMANDS, Collections.emptySortedSet()))
+        .map(Replica::copy)
         .or(() -> recovery.copy(self, group, WriteFilter.ALL_COMMANDS, 1))
         .filter(copy -> copy.members().isMember(self))
         .filter(copy -> copy.committed().epoch() < forgotten.get().nextEpoch())
@@ -480,6 +476,7 @@ public final class Node {
     deadline = Math.min(deadline, Math.min(registers.run(now), upgradeDeadline));
     deadline = Math.min(deadline, sharedParts.elections().nextDeadline());
     compaction.run(now);
+    deadline = Math.min(deadline, log.reads().run(now));
     peers.outbox().flush(now);
     deadline = Math.min(deadline, Math.min(commitIndexes.run(now), deletionDeadline));
     // A stall counts from here. From the start of the run, it would include the node's own work.
@@ -513,6 +510,11 @@ public final class Node {
   /// looks at all groups, so it is for the simulator.
   public Optional<Long> findUnqueuedGroup() {
     return scheduler.findUnqueued();
+  }
+
+  /// See [Writes#located]. May be called by any thread.
+  public void located(List<RecordLocation> locations) {
+    writes.located(locations);
   }
 
   /// All records up to this ticket are durable. May be called by any thread.
@@ -553,6 +555,7 @@ public final class Node {
     peers.upgrade().askAgain(peer);
     peers.knownPeers().connected(peer);
     ancestry.sendTo(peer);
+    compaction.setConnected(peer, true);
     sharedParts.elections().connected(peer);
     replicas
         .all()
@@ -565,6 +568,7 @@ public final class Node {
   /// A connection to or from a peer is lost, and with it an unknown part of what was sent.
   public void disconnected(NodeId peer) {
     foundings.disconnected(peer);
+    compaction.setConnected(peer, false);
     peers.upgrade().askAgain(peer);
     replicas.all().forEach(replica -> replica.disconnected(peer));
   }

@@ -47,11 +47,6 @@ final class Replicas {
     return !all.isEmpty();
   }
 
-  /// Whether a member fetches a snapshot of any group.
-  boolean isAnyFetched() {
-    return all.values().stream().anyMatch(Replica::isBeingFetched);
-  }
-
   /// These forwarded commands of a group were certainly not sent.
   void notSent(long group, List<RequestId> commands) {
     get(group).ifPresent(replica -> replica.notSent(commands));

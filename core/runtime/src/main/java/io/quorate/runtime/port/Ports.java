@@ -6,7 +6,9 @@ import io.quorate.protocol.NodeId;
 import io.quorate.runtime.DiskSpace;
 import io.quorate.runtime.event.NodeEvent;
 import io.quorate.wal.LogRecord;
+import io.quorate.wal.RecordLocation;
 import io.quorate.wal.snapshot.SnapshotStore;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -68,6 +70,11 @@ public record Ports(
     /// Makes the records durable, in order. Then [io.quorate.runtime.node.Node#durable] is called
     /// with this ticket or a later one. Tickets increase. If a write fails, the node stops.
     void write(long ticket, List<LogRecord> records);
+
+    /// See [io.quorate.wal.Wal#read]. Unlike the others, this method is for background work.
+    default List<LogRecord> read(List<RecordLocation> locations) throws IOException {
+      throw new IOException("this log cannot be read");
+    }
 
     /// The length of a segment.
     default long segmentBytes() {

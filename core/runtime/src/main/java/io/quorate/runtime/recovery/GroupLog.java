@@ -13,6 +13,16 @@ import java.util.List;
 
 /// The log of one group as far as it was read. Each protocol has its own records.
 public sealed interface GroupLog permits RaftGroupLog, PaxosGroupLog {
+  /// Where the entries are in the node's log.
+  EntryIndex index();
+
+  /// The entries after the returned one, up to `evicted`, can be read from the disk. The group's
+  /// first entry is not among them: it may have been dropped so that new members begin with a
+  /// snapshot.
+  default long readableAfter(long evicted) {
+    return Math.max(Math.min(1, evicted), evicted - index().countBackFrom(evicted, Long.MAX_VALUE));
+  }
+
   /// The last entry in the records.
   long lastIndex();
 

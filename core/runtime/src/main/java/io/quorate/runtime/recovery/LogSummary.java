@@ -4,15 +4,12 @@ import io.quorate.bytes.Bytes;
 import io.quorate.protocol.Content;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineName;
-import io.quorate.protocol.Write;
 import io.quorate.protocol.multipaxos.Accepted;
 import io.quorate.protocol.multipaxos.Ballot;
-import io.quorate.protocol.multipaxos.MultiPaxosRecord;
-import io.quorate.protocol.multipaxos.MultiPaxosWrite;
-import io.quorate.protocol.raft.RaftWrite;
 import io.quorate.runtime.codec.GroupCopy;
 import io.quorate.runtime.codec.GroupCopy.Position;
 import io.quorate.runtime.codec.GroupCopy.Tip;
+import io.quorate.runtime.codec.LogEntries;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
@@ -20,15 +17,18 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
-/// Describes the log of an engine as a [GroupCopy]. Takes time in proportion to the entries in
-/// memory.
+/// Describes the log of an engine as a [GroupCopy]. Takes time in proportion to the entries that it
+/// is given.
 public final class LogSummary {
   private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
 
   private record Item(Position position, Content content) {}
 
-  private final long baseEpoch;
+  /// The entry before the first of the items.
+  private final Position base;
+
   private final Engine.Status status;
 
   /// The entries after the base, in order.
@@ -36,52 +36,41 @@ public final class LogSummary {
 
   private final long completeIndex;
 
-  private LogSummary(Engine engine) {
-    this.baseEpoch = engine.baseEpoch();
-    this.status = engine.status();
-    if (status.lastIndex() == status.baseIndex()) {
-      items = List.of();
-      completeIndex = status.lastIndex();
-      return;
-    }
-    Write log = engine.retainedLog();
-    if (log instanceof RaftWrite raft) {
-      items =
-          raft.entries().stream()
-              .map(each -> new Item(new Position(each.term(), each.index()), each.content()))
-              .toList();
-      completeIndex = status.lastIndex();
-    } else {
-      List<Accepted> values = values((MultiPaxosWrite) log);
-      items =
-          values.stream()
-              .map(each ->
-                  new Item(new Position(each.value().epoch(), each.slot()), each.value().content()))
-              .toList();
-      completeIndex = completeSlot(values, status.commitIndex());
-    }
+  /// @param entries all after `base`
+  public LogSummary(Engine.Status status, Position base, LogEntries entries) {
+    this.status = status;
+    this.base = base;
+    this.items =
+        IntStream.range(0, entries.size())
+            .mapToObj(
+                i -> new Item(new Position(entries.epoch(i), entries.index(i)), entries.content(i)))
+            .toList();
+    this.completeIndex =
+        entries instanceof LogEntries.OfPaxos(var values)
+            ? completeSlot(values, status.commitIndex())
+            : status.lastIndex();
+  }
+
+  /// Of the entries in memory.
+  public static LogSummary of(Engine engine) {
+    long evicted = engine.evictedIndex();
+    return new LogSummary(
+        engine.status(),
+        new Position(engine.epochAt(evicted), evicted),
+        LogEntries.of(engine.retainedLog()));
   }
 
   /// @param isWrite whether a client has submitted a command
   /// @param writesMax how many of the last writes to list
   /// @param runsAt see [Tip#runs]; by index
-  public static GroupCopy of(
-      EngineName name,
-      Engine engine,
-      Predicate<Bytes> isWrite,
-      int writesMax,
-      LongFunction<SortedSet<Long>> runsAt) {
-    return new LogSummary(engine).copy(name, isWrite, writesMax, runsAt);
-  }
-
-  private GroupCopy copy(
+  public GroupCopy copy(
       EngineName name,
       Predicate<Bytes> isWrite,
       int writesMax,
       LongFunction<SortedSet<Long>> runsAt) {
     SortedMap<Long, Long> writes = new TreeMap<>();
-    Position lastWrite = upTo(status.baseIndex());
-    long listedFrom = status.baseIndex() + 1;
+    Position lastWrite = base;
+    long listedFrom = base.index() + 1;
     for (Item item : items.reversed()) {
       if (writes.size() == writesMax) {
         listedFrom = writes.firstKey();
@@ -111,18 +100,8 @@ public final class LogSummary {
         items.stream()
             .takeWhile(item -> item.position.index() <= index)
             .mapToLong(item -> item.position.epoch())
-            .reduce(baseEpoch, Math::max);
+            .reduce(base.epoch(), Math::max);
     return new Position(epoch, index);
-  }
-
-  private static List<Accepted> values(MultiPaxosWrite log) {
-    return log.records().stream()
-        .flatMap(record ->
-            (record instanceof MultiPaxosRecord.AcceptedValues(var values)
-                    ? values
-                    : List.<Accepted>of())
-                .stream())
-        .toList();
   }
 
   /// A node that was away accepts new values before it gets those that it has missed. Values of

@@ -10,6 +10,7 @@ import io.quorate.protocol.RequestId;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.protocol.multipaxos.Accepted;
 import io.quorate.protocol.multipaxos.Ballot;
+import io.quorate.protocol.multipaxos.MultiPaxos;
 import io.quorate.protocol.multipaxos.MultiPaxosRecord;
 import io.quorate.protocol.multipaxos.MultiPaxosState;
 import io.quorate.protocol.multipaxos.MultiPaxosStateBuilder;
@@ -30,6 +31,7 @@ final class PaxosGroupLog implements GroupLog {
   private final SnapshotHead head;
   private final MultiPaxosStateBuilder memory;
   private final long keptBytes;
+  private final EntryIndex index = new EntryIndex();
 
   /// Bytes that were added since values were last removed from memory.
   private long bytesAdded;
@@ -45,6 +47,9 @@ final class PaxosGroupLog implements GroupLog {
 
   void add(MultiPaxosRecord fact) {
     memory.add(fact);
+    if (fact instanceof MultiPaxosRecord.LogStarted(var after, _)) {
+      index.dropUpTo(after.index()); // other values may have been chosen there
+    }
     if (fact instanceof MultiPaxosRecord.AcceptedValues(var values)
         && values.getFirst().slot() <= head.index()) {
       for (Accepted accepted : values) {
@@ -80,6 +85,11 @@ final class PaxosGroupLog implements GroupLog {
 
   private static long bytes(Accepted accepted) {
     return accepted.value().content().size() + (long) SnapshotOptions.ENTRY_OVERHEAD;
+  }
+
+  @Override
+  public EntryIndex index() {
+    return index;
   }
 
   @Override
@@ -189,7 +199,12 @@ final class PaxosGroupLog implements GroupLog {
   public Engine start(
       NodeId self, EngineKind wanted, EngineOptions options, ForgottenLog forgotten) {
     if (wanted instanceof EngineKind.MultiPaxos kind) {
-      return kind.engine(self, options, memory.state(), forgotten);
+      MultiPaxosState state = memory.state();
+      long base =
+          memory.reachesSnapshot()
+              ? Math.max(head.configurationIndex(), readableAfter(state.base()))
+              : state.base();
+      return new MultiPaxos(self, options, kind.quorums(), state, forgotten, base);
     }
     throw GroupLog.foreign(group, kind(), wanted);
   }

@@ -4,6 +4,7 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Content;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineOptions;
+import io.quorate.protocol.EvictedEntries;
 import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
@@ -34,6 +35,10 @@ final class RaftGroupLog implements GroupLog {
   /// Where the log begins: as a record says, or else before the first entry that is left.
   private Optional<EntryId> base = Optional.empty();
 
+  /// The entries up to the base that are in the records, but not in memory.
+  private final EvictedEntries evicted = new EvictedEntries(0, 0);
+
+  private final EntryIndex entryIndex = new EntryIndex();
   private boolean baseIsRecorded;
 
   private HardState hardState = HardState.INITIAL;
@@ -45,12 +50,16 @@ final class RaftGroupLog implements GroupLog {
   private Optional<Long> gapBefore = Optional.empty();
 
   /// @param head of the newest snapshot, or of the empty one that founds the group
-  /// @param keptBytes so much is kept of what the snapshot covers, for members that are behind: the
-  ///   files may hold far more of that than there is memory
+  /// @param keptBytes so much of what the snapshot covers stays in memory, to compare disks
   RaftGroupLog(long group, SnapshotHead head, long keptBytes) {
     this.group = group;
     this.head = head;
     this.keptBytes = keptBytes;
+  }
+
+  @Override
+  public EntryIndex index() {
+    return entryIndex;
   }
 
   @Override
@@ -90,6 +99,7 @@ final class RaftGroupLog implements GroupLog {
     }
     base = Optional.of(EntryId.endOf(after));
     baseIsRecorded = true;
+    evicted.restartAt(after.index(), after.epoch());
     recordedCommit = after.index();
     entries.clear();
     gapBefore = Optional.empty();
@@ -118,6 +128,7 @@ final class RaftGroupLog implements GroupLog {
     }
     if (base.isEmpty()) {
       base = Optional.of(EntryId.endOf(head));
+      evicted.restartAt(head.index(), head.epoch());
     }
     long kept = first - base.get().index() - 1;
     if (kept < 0) {
@@ -161,6 +172,7 @@ final class RaftGroupLog implements GroupLog {
     if (begin > 0) {
       base = Optional.of(entries.get(begin - 1).id());
       baseIsRecorded = false;
+      entries.subList(0, begin).forEach(entry -> evicted.extendTo(entry.index(), entry.term()));
       entries.subList(0, begin).clear();
     }
   }
@@ -174,7 +186,14 @@ final class RaftGroupLog implements GroupLog {
   /// Older entries were deleted. Of the first entry left only the term and index are needed.
   private void beginWith(List<Entry> left) {
     gapBefore = Optional.empty();
-    base = Optional.of(left.getFirst().id());
+    Entry first = left.getFirst();
+    if (base.isPresent() && first.index() > evicted.base()) {
+      evicted.dropBeyond(first.index() - 1);
+      evicted.extendTo(first.index(), first.term());
+    } else {
+      evicted.restartAt(first.index(), first.term());
+    }
+    base = Optional.of(first.id());
     entries.clear();
     entries.addAll(left.subList(1, left.size()));
   }
@@ -260,7 +279,7 @@ final class RaftGroupLog implements GroupLog {
   public Engine start(
       NodeId self, EngineKind wanted, EngineOptions options, ForgottenLog forgotten) {
     if (wanted instanceof EngineKind.Raft) {
-      return new Raft(self, options, state(), commitIndex(), forgotten);
+      return new Raft(self, options, state(), commitIndex(), forgotten, readable());
     }
     throw GroupLog.foreign(group, kind(), wanted);
   }
@@ -268,5 +287,14 @@ final class RaftGroupLog implements GroupLog {
   @Override
   public List<LogRecord> newBeginning(RecordCodec codec) {
     return leadsToSnapshot() ? List.of() : List.of(codec.encodeBase(group, head));
+  }
+
+  private EvictedEntries readable() {
+    if (!leadsToSnapshot()) {
+      return new EvictedEntries(head.index(), head.epoch());
+    }
+    EvictedEntries readable = evicted.copy();
+    readable.dropUpTo(Math.max(evicted.base(), readableAfter(evicted.last())));
+    return readable;
   }
 }

@@ -102,8 +102,8 @@ public final class ReadOnlyNode implements Closeable {
   private RecoveredState readLog(Disk disk, List<Snapshot> snapshots) throws IOException {
     RecoveredState read = RecoveredState.of(store, snapshots, 0);
     RecordVisitor visitor =
-        (segment, type, group, content) ->
-            read.replay(segment, new LogRecord(type, group, content));
+        (location, type, group, content) ->
+            read.replay(location, new LogRecord(type, group, content));
     try {
       Wal.open(disk, OPTIONS, identity.clusterId(), identity.nodeId(), visitor).wal().close();
       return read;

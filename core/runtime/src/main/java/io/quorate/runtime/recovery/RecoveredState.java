@@ -12,6 +12,7 @@ import io.quorate.runtime.codec.Ancestry;
 import io.quorate.runtime.codec.GroupCopy;
 import io.quorate.runtime.codec.Inventory;
 import io.quorate.runtime.codec.Lineage;
+import io.quorate.runtime.codec.LogEntries;
 import io.quorate.runtime.codec.MalformedException;
 import io.quorate.runtime.codec.Mark;
 import io.quorate.runtime.codec.NodeRecord;
@@ -22,6 +23,7 @@ import io.quorate.runtime.codec.StoredVersion;
 import io.quorate.runtime.register.RegisterStates;
 import io.quorate.wal.Identity;
 import io.quorate.wal.LogRecord;
+import io.quorate.wal.RecordLocation;
 import io.quorate.wal.snapshot.Snapshot;
 import io.quorate.wal.snapshot.SnapshotStore;
 import java.io.IOException;
@@ -68,6 +70,11 @@ public final class RecoveredState {
 
   private final EntryRuns entryRuns = new EntryRuns();
   private final SortedSet<Long> runs = new TreeSet<>();
+  private long indexBytes;
+
+  /// Beyond this memory, the indexes forget old entries that snapshots cover.
+  private long indexBytesMax = Runtime.getRuntime().maxMemory() / 16;
+
   private boolean hasFormerReplicas;
   private Lineage lineage = Lineage.FIRST;
   private StoredVersion version = StoredVersion.INITIAL;
@@ -166,6 +173,12 @@ public final class RecoveredState {
   /// @param segment of the log, where the record is
   /// @throws RuntimeException if the record is not a node's, or does not fit the ones before it
   public void replay(long segment, LogRecord record) {
+    replay(RecordLocation.somewhereIn(segment), record);
+  }
+
+  /// As [#replay(long, LogRecord)], for a node that may read the record again.
+  public void replay(RecordLocation location, LogRecord record) {
+    long segment = location.segment();
     Optional.ofNullable(groups.get(record.group())).ifPresent(log -> log.begins(segment));
     NodeRecord decoded = RecordCodec.decode(record);
     entryRuns.replay(decoded);
@@ -209,6 +222,21 @@ public final class RecoveredState {
           coordinator.committed(transaction, participants);
       case NodeRecord.TransactionEnded(var transaction) -> coordinator.ended(transaction);
       case NodeRecord.CommitsComplete(var epoch) -> coordinator.completeFrom(epoch);
+    }
+    LogEntries.in(decoded).ifPresent(entries -> index(record.group(), entries, location));
+  }
+
+  private void index(long group, LogEntries entries, RecordLocation location) {
+    Found found = groups.get(group);
+    if (found != null) {
+      EntryIndex index = found.log.orElseThrow().index();
+      indexBytes -= index.memory();
+      index.add(entries, location);
+      indexBytes += index.memory();
+    }
+    if (indexBytes > indexBytesMax) {
+      indexBytes = groups.values().stream().mapToLong(Found::shortenIndex).sum();
+      indexBytesMax = Math.max(indexBytesMax, indexBytes + indexBytes / 4);
     }
   }
 
@@ -372,12 +400,12 @@ public final class RecoveredState {
     return Optional.ofNullable(groups.get(group))
         .flatMap(found -> found.log)
         .map(log ->
-            LogSummary.of(
-                log.kind().name(),
-                log.start(self, log.kind(), EngineOptions.DEFAULT),
-                command -> filter.isWrite(group, command),
-                writesMax,
-                index -> entryRuns.at(group, index)));
+            LogSummary.of(log.start(self, log.kind(), EngineOptions.DEFAULT))
+                .copy(
+                    log.kind().name(),
+                    command -> filter.isWrite(group, command),
+                    writesMax,
+                    index -> entryRuns.at(group, index)));
   }
 
   /// Describes the disk of a node that does not run. See [#copies].
@@ -541,6 +569,13 @@ public final class RecoveredState {
         log = Optional.of(new PaxosGroupLog(group, head, keptBytes));
       }
       return (PaxosGroupLog) log.get();
+    }
+
+    /// Returns the memory that is left.
+    long shortenIndex() {
+      Optional<EntryIndex> index = log.map(GroupLog::index);
+      index.ifPresent(its -> its.dropUpTo(its.middleOf(head.index())));
+      return index.map(EntryIndex::memory).orElse(0L);
     }
 
     Found goesOnFrom(SnapshotHead after) {

@@ -55,4 +55,15 @@ public final class SegmentIndex {
     }
     return first;
   }
+
+  /// The segments before this one hold no needed entry beyond the returned index.
+  public long lastIndexBefore(long segment) {
+    return segment <= first
+        ? 0
+        : marks.stream()
+            .filter(mark -> mark.segment >= segment)
+            .mapToLong(Mark::lastIndex)
+            .findFirst()
+            .orElse(0);
+  }
 }

@@ -94,18 +94,18 @@ public sealed interface Storage {
       WalOptions options,
       Consumer<LogRecord> replayed)
       throws IOException {
-    return open(disk, store, identity, options, SnapshotOptions.DEFAULT, replayed);
+    return open(disk, store, identity, options, SnapshotOptions.DEFAULT.keptBytes(), replayed);
   }
 
   /// As [#open(Disk, SnapshotStore, Identity, WalOptions, Consumer)].
   ///
-  /// @param snapshots tell how many of the entries that a snapshot covers stay in memory
+  /// @param heldBytes how many bytes of the entries that a snapshot covers stay in memory
   static Storage open(
       Disk disk,
       SnapshotStore store,
       Identity identity,
       WalOptions options,
-      SnapshotOptions snapshots,
+      long heldBytes,
       Consumer<LogRecord> replayed)
       throws IOException {
     if (!Wal.exists(disk) && !store.newest().isEmpty()) {
@@ -131,11 +131,11 @@ public sealed interface Storage {
     Identity found = Wal.identity(disk).orElse(identity);
     try {
       if (damaged.isEmpty()) {
-        RecoveredState recovery = RecoveredState.from(store, snapshots.keptBytes());
+        RecoveredState recovery = RecoveredState.from(store, heldBytes);
         RecordVisitor replay =
-            (segment, type, group, content) -> {
+            (location, type, group, content) -> {
               LogRecord record = new LogRecord(type, group, content);
-              recovery.replay(segment, record);
+              recovery.replay(location, record);
               replayed.accept(record);
             };
         OpenedLog opened = openLog(disk, identity, options, replay);
@@ -156,7 +156,7 @@ public sealed interface Storage {
       List<DamagedSnapshot> replaceable =
           withBaseIndexes(
               damaged,
-              snapshots.keptBytes(),
+              heldBytes,
               records -> openLog(disk, identity, options, records).wal().close());
       return new Damaged(new Damage(found, Optional.empty(), replaceable, sound, Optional.empty()));
     } catch (DamagedLogException e) {
@@ -170,9 +170,9 @@ public sealed interface Storage {
     List<Snapshot> stored = damaged.stream().map(DamagedSnapshot::stored).toList();
     Set<Long> groups = stored.stream().map(Snapshot::group).collect(Collectors.toSet());
     RecoveredState recovery = RecoveredState.ofDamaged(stored, keptBytes);
-    log.accept((segment, type, group, content) -> {
+    log.accept((location, type, group, content) -> {
       if (groups.contains(group)) {
-        recovery.replay(segment, new LogRecord(type, group, content));
+        recovery.replay(location, new LogRecord(type, group, content));
       }
     });
     return damaged.stream()

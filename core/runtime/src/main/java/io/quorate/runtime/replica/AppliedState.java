@@ -9,7 +9,6 @@ import io.quorate.protocol.Event;
 import io.quorate.protocol.RequestId;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.runtime.Execution;
-import io.quorate.runtime.SnapshotOptions;
 import io.quorate.runtime.StateMachine;
 import io.quorate.runtime.UnavailableStateException;
 import io.quorate.runtime.codec.SnapshotMetadata;
@@ -18,7 +17,6 @@ import io.quorate.runtime.group.ApplyQueue;
 import io.quorate.runtime.group.GroupState;
 import io.quorate.runtime.group.KnownMembers;
 import io.quorate.runtime.group.Mailbox;
-import io.quorate.runtime.log.EntryMemory;
 import io.quorate.runtime.peer.KnownPeers;
 import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.request.ClientRequests;
@@ -49,7 +47,6 @@ import java.util.function.Supplier;
 /// @param <R> what its commands result in
 final class AppliedState<S extends StateMachine<R>, R> {
   private final NodeContext context;
-  private final EntryMemory entryMemory;
   private final KnownPeers knownPeers;
   private final long group;
   private final Mailbox mailbox;
@@ -67,7 +64,6 @@ final class AppliedState<S extends StateMachine<R>, R> {
 
   AppliedState(
       NodeContext context,
-      EntryMemory entryMemory,
       KnownPeers knownPeers,
       GroupState state,
       S stateMachine,
@@ -76,7 +72,6 @@ final class AppliedState<S extends StateMachine<R>, R> {
       StateParts parts,
       ReplicaConsistencyCheck consistency) {
     this.context = context;
-    this.entryMemory = entryMemory;
     this.knownPeers = knownPeers;
     this.group = state.group();
     this.engine = state.engine();
@@ -154,6 +149,7 @@ final class AppliedState<S extends StateMachine<R>, R> {
         requests.epochOpened(epoch);
       }
     }
+    snapshots.appliedOther();
     applyQueue.applied(index);
   }
 
@@ -196,7 +192,6 @@ final class AppliedState<S extends StateMachine<R>, R> {
     long effect = (long) payload.crc32c() << 32 ^ stateMachine.fingerprint(result);
     consistency.applied(index, effect, context.now());
     snapshots.applied(payload.length());
-    entryMemory.changed((long) payload.length() + SnapshotOptions.ENTRY_OVERHEAD);
     if (context.hasMade(id)) {
       commands.applied(id.sequence(), result, index);
     }

@@ -68,6 +68,7 @@ final class EngineDriver {
   private final Quiescence quiescence;
   private final ApplyQueue applyQueue;
   private final HeldEntries heldEntries;
+  private final StoredEntries stored;
   private final EngineKind kind;
   private final StateMachine<?> stateMachine;
   private final ClientRequests<?, ?> requests;
@@ -96,6 +97,7 @@ final class EngineDriver {
       StateMachine<?> stateMachine,
       ClientRequests<?, ?> requests,
       Snapshots snapshots,
+      StoredEntries stored,
       ReplicaConsistencyCheck consistency,
       AppliedState<?, ?> state,
       ReplicaMonitor monitor,
@@ -116,6 +118,7 @@ final class EngineDriver {
     this.quiescence = base.quiescence();
     this.applyQueue = base.applyQueue();
     this.heldEntries = base.heldEntries();
+    this.stored = stored;
     this.kind = kind;
     this.stateMachine = stateMachine;
     this.requests = requests;
@@ -238,7 +241,7 @@ final class EngineDriver {
     consistency.sendAlong();
     consistency.report(now);
     monitor.stepEnds(stepped, now);
-    heldEntries.release(Math.min(stepped.baseIndex(), applyQueue.appliedIndex()));
+    stored.evict(stepped);
     if (wasMemoryFull && !heldEntries.isFull()) {
       mailbox.requestStep(); // commands may have waited
     }
@@ -307,7 +310,7 @@ final class EngineDriver {
     if (records.isEmpty() && writes.isOverloaded()) {
       return; // only messages would wait, and count as lost: each timeout brings more of them
     }
-    writes.addAll(records);
+    stored.write(persist.write(), records);
     lastWrite = persist.number();
     writes.whenDurable(() -> {
       carryOut(context.now(), persist.then());
@@ -334,6 +337,7 @@ final class EngineDriver {
       case Event.ReadConfirmed(var number, var index) -> requests.reads().confirmed(number, index);
       case Event.ReadRefused(var number) -> requests.reads().refused(number);
       case Event.Refused(var contents) -> requests.commands().refusedByEngine(contents);
+      case Event.EntriesNeeded need -> stored.needed(need);
       case Event.SnapshotNeeded(var source, var atLeast) -> fetchSnapshot(source, atLeast);
       case Event.SnapshotInstalled(var head) ->
           state.install(head, snapshots.pendingState().orElseThrow());

@@ -2,8 +2,10 @@ package io.quorate.runtime.replica;
 
 import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.Engine;
+import io.quorate.protocol.NodeId;
 import io.quorate.runtime.group.ApplyQueue;
 import io.quorate.runtime.group.GroupState;
+import io.quorate.runtime.recovery.EntryIndex;
 import io.quorate.runtime.recovery.SegmentIndex;
 import io.quorate.runtime.snapshot.Snapshots;
 
@@ -11,12 +13,13 @@ import io.quorate.runtime.snapshot.Snapshots;
 /// segments are deleted when no group needs them.
 ///
 /// Owned by the node's thread.
-final class LogRetention {
+public final class LogRetention {
   private final long group;
   private final Engine engine;
   private final ApplyQueue applyQueue;
   private final Snapshots snapshots;
   private final SegmentIndex segments;
+  private final EntryIndex entries;
 
   LogRetention(GroupState state, Snapshots snapshots, SegmentIndex segments) {
     this.group = state.group();
@@ -24,16 +27,17 @@ final class LogRetention {
     this.applyQueue = state.applyQueue();
     this.snapshots = snapshots;
     this.segments = segments;
+    this.entries = state.entryIndex();
   }
 
   /// From now on everything is written into this segment of the node's log, or a later one.
-  void segmentBegins(long segment) {
+  public void segmentBegins(long segment) {
     segments.begins(segment, engine.status().lastIndex());
   }
 
   /// The first segment of the node's log that holds something which the group needs. Without a
   /// snapshot that is where the group was founded.
-  long firstNeededSegment() {
+  public long firstNeededSegment() {
     long base = engine.status().baseIndex();
     long covered = snapshots.index();
     InvariantViolation.unless(
@@ -47,7 +51,7 @@ final class LogRetention {
 
   /// Whether a snapshot covers everything that is decided, and the log does not hold it any more.
   /// The rest may stay undecided for as long as the group is idle, or has no quorum.
-  boolean isSettled() {
+  public boolean isSettled() {
     long applied = applyQueue.appliedIndex();
     return applied > 0 && engine.status().baseIndex() == applied;
   }
@@ -55,5 +59,34 @@ final class LogRetention {
   /// The retained log is written into this segment, or a later one, once more.
   void writtenAgain(long segment) {
     segments.writtenAgain(segment);
+  }
+
+  /// The size of the durable entries in the log.
+  public long bytes() {
+    return entries.bytes();
+  }
+
+  /// Whether this replica leads, and a member may lack entries that are before this segment.
+  public boolean isBehind(NodeId member, long segment) {
+    return engine.matchIndex(member) < segments.lastIndexBefore(segment);
+  }
+
+  /// Drops the entries before this segment as far as that needs no snapshot.
+  public void dropCoveredBefore(long segment) {
+    snapshots.dropWhenCovered(segments.lastIndexBefore(segment));
+  }
+
+  /// Drops all applied entries before this segment.
+  public void dropBefore(long segment) {
+    snapshots.replaceEntries(segments.lastIndexBefore(segment));
+  }
+
+  public long indexMemory() {
+    return entries.memory();
+  }
+
+  /// Drops the older half of the records that a snapshot covers.
+  public void shortenIndex() {
+    snapshots.dropWhenCovered(entries.middleOf(snapshots.index()));
   }
 }

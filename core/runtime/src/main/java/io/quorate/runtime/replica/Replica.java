@@ -20,7 +20,6 @@ import io.quorate.runtime.ReplicaStatus;
 import io.quorate.runtime.Staleness;
 import io.quorate.runtime.StateMachine;
 import io.quorate.runtime.codec.GroupCopy;
-import io.quorate.runtime.codec.Inventory;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.group.ApplyQueue;
 import io.quorate.runtime.group.GroupState;
@@ -35,10 +34,10 @@ import io.quorate.runtime.peer.KnownPeers;
 import io.quorate.runtime.peer.Outbox;
 import io.quorate.runtime.peer.Peers;
 import io.quorate.runtime.port.NodeContext;
+import io.quorate.runtime.recovery.EntryIndex;
 import io.quorate.runtime.recovery.LogSummary;
 import io.quorate.runtime.recovery.RecoveredSnapshot;
 import io.quorate.runtime.recovery.SegmentIndex;
-import io.quorate.runtime.recovery.WriteFilter;
 import io.quorate.runtime.request.ClientRequests;
 import io.quorate.runtime.request.CopyGuard;
 import io.quorate.runtime.request.PendingRequests;
@@ -49,13 +48,14 @@ import io.quorate.runtime.snapshot.Snapshots;
 import io.quorate.runtime.snapshot.StateDamage;
 import io.quorate.runtime.snapshot.StateParts;
 import io.quorate.runtime.snapshot.TransferPorts;
+import io.quorate.wal.LogRecord;
 import io.quorate.wal.snapshot.Snapshot;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -85,7 +85,8 @@ public final class Replica<S extends StateMachine<R>, R> {
   /// A group as the node has found it on its disk, or has just founded it.
   ///
   /// @param configurations first the committed one, then those that may have followed
-  /// @param segments where the group's entries are in the node's log
+  /// @param segments which segments of the node's log the group needs
+  /// @param entries where its entries are in them
   /// @param snapshot from which the state is loaded
   public record Start(
       long group,
@@ -93,11 +94,18 @@ public final class Replica<S extends StateMachine<R>, R> {
       Engine engine,
       List<Configuration> configurations,
       SegmentIndex segments,
+      EntryIndex entries,
       Optional<RecoveredSnapshot> snapshot) {
     public static Start founded(
         long group, EngineKind kind, Engine engine, Configuration founders, long segment) {
       return new Start(
-          group, kind, engine, List.of(founders), new SegmentIndex(segment), Optional.empty());
+          group,
+          kind,
+          engine,
+          List.of(founders),
+          new SegmentIndex(segment),
+          new EntryIndex(),
+          Optional.empty());
     }
   }
 
@@ -124,6 +132,7 @@ public final class Replica<S extends StateMachine<R>, R> {
   private final ReplicaConsistencyCheck consistency;
   private final AppliedState<S, R> state;
   private final LogRetention retention;
+  private final StoredEntries entries;
   private final Notices notices;
   private final WakeRequests wakeRequests;
   private final ReplicaMonitor monitor;
@@ -152,7 +161,15 @@ public final class Replica<S extends StateMachine<R>, R> {
 
     GroupState base =
         GroupState.create(
-            context, shared.background(), log, peers, group, engine, start.configurations, mailbox);
+            context,
+            shared.background(),
+            log,
+            peers,
+            group,
+            engine,
+            start.configurations,
+            start.entries,
+            mailbox);
     this.members = base.members();
     this.quiescence = base.quiescence();
     this.leader = base.leader();
@@ -185,17 +202,10 @@ public final class Replica<S extends StateMachine<R>, R> {
         new ReplicaConsistencyCheck(context, peers, base, stateMachine.fingerprintVersion());
     this.state =
         new AppliedState<>(
-            context,
-            log.entryMemory(),
-            knownPeers,
-            base,
-            stateMachine,
-            requests,
-            snapshots,
-            parts,
-            consistency);
+            context, knownPeers, base, stateMachine, requests, snapshots, parts, consistency);
     start.snapshot.map(RecoveredSnapshot::metadata).ifPresent(state::restored);
     this.retention = new LogRetention(base, snapshots, start.segments);
+    this.entries = new StoredEntries(context, log, base, snapshots);
     this.notices = new Notices(context, peers, base);
     this.wakeRequests = new WakeRequests(context, peers, base);
     this.monitor =
@@ -210,6 +220,7 @@ public final class Replica<S extends StateMachine<R>, R> {
             stateMachine,
             requests,
             snapshots,
+            entries,
             consistency,
             state,
             monitor,
@@ -261,6 +272,7 @@ public final class Replica<S extends StateMachine<R>, R> {
     mailbox.close();
     snapshots.drop();
     heldEntries.close();
+    entries.charge();
     disk.setFullFor(group, false);
     applyQueue.drop();
     quiescence.end(now);
@@ -573,14 +585,15 @@ public final class Replica<S extends StateMachine<R>, R> {
         group, kind.name(), engine.epoch(), now.lastIndex(), now.leader(), now.configuration());
   }
 
-  /// @param runs the latest one of each member
-  public GroupCopy copy(WriteFilter filter, SortedSet<Long> runs) {
-    return LogSummary.of(
-        kind.name(),
-        engine,
-        command -> filter.isWrite(group, command),
-        Inventory.WRITES_SENT,
-        _ -> runs);
+  /// Describes the log, and lists no writes.
+  public GroupCopy copy() {
+    return LogSummary.of(engine)
+        .copy(kind.name(), _ -> false, 1, _ -> Collections.emptySortedSet());
+  }
+
+  /// Describes the log as it is now. Its last entries are read when the result is called.
+  public Consumer<Consumer<LogSummary>> summarize() {
+    return entries.summarize();
   }
 
   private boolean isAlone() {
@@ -589,8 +602,8 @@ public final class Replica<S extends StateMachine<R>, R> {
 
   // ---- its share of the node's log, memory and disk; see LogRetention and Snapshots
 
-  public void segmentBegins(long segment) {
-    retention.segmentBegins(segment);
+  public LogRetention retention() {
+    return retention;
   }
 
   public long firstNeededSegment() {
@@ -601,11 +614,14 @@ public final class Replica<S extends StateMachine<R>, R> {
     return retention.isSettled();
   }
 
-  public Write retainedLog() {
-    return engine.retainedLog();
+  /// Gets all entries of the log, or nothing if some cannot be read.
+  public void readLog(Consumer<Optional<Write>> done) {
+    entries.readAll(done);
   }
 
-  public void writtenAgain(long segment) {
+  /// Adds the whole log to this segment, or a later one, once more.
+  public void writeAgain(Write log, List<LogRecord> records, long segment) {
+    entries.write(log, records);
     retention.writtenAgain(segment);
   }
 
@@ -617,19 +633,18 @@ public final class Replica<S extends StateMachine<R>, R> {
     return snapshots.index() > 0;
   }
 
-  /// The memory of the committed entries in the log.
-  public long logBytes() {
-    return heldEntries.bytesAfter(0);
+  /// See [Snapshots#replayBytes].
+  public long replayBytes() {
+    return snapshots.replayBytes();
   }
 
-  public long unappliedBytes() {
-    return heldEntries.unappliedBytes();
+  /// See [Snapshots#bytes].
+  public long snapshotBytes() {
+    return snapshots.bytes();
   }
 
-  /// The memory of the applied entries that no snapshot under way will free.
-  public long replaceableBytes() {
-    context.requireNodeThread();
-    return heldEntries.bytesAfter(snapshots.indexBeingTaken()) - unappliedBytes();
+  public void shortenReplay() {
+    snapshots.shortenReplay();
   }
 
   public boolean isBeingFetched() {

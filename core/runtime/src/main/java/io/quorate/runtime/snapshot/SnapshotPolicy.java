@@ -33,7 +33,10 @@ final class SnapshotPolicy {
   enum Reason {
     /// The group has applied enough commands since its last snapshot.
     LONG_LOG,
-    /// The node's log takes too many segments or too much memory because of this group.
+    /// A start would read or apply too much because of this group, or could not read its entries.
+    REPLAY,
+    /// The node's log has to give up all entries of this group, for example because the disk is
+    /// full.
     NODE_LOG,
     /// The newest snapshot keeps state files that the state does not need, for example after a
     /// compaction, and they are large or the disk is full. An idle group would keep them forever.
@@ -154,6 +157,10 @@ final class SnapshotPolicy {
     commandBytes += bytes;
   }
 
+  void requestForReplay() {
+    requested.add(Reason.REPLAY);
+  }
+
   void requestForNodeLog() {
     requested.add(Reason.NODE_LOG);
   }
@@ -201,8 +208,9 @@ final class SnapshotPolicy {
     InvariantViolation.unless(isWaiting(), "a snapshot begins in the state %s", state);
     Set<Reason> reasons = EnumSet.allOf(Reason.class);
     reasons.removeIf(reason -> !requested.contains(reason) && !applies(reason, situation));
-    // The state machine may need snapshots far more often than a member can fetch one.
-    boolean isForState = !meetsStateMachine && !isLogLong(situation);
+    // The state machine and the node may need snapshots more often than a member can fetch one.
+    boolean isForState =
+        (!meetsStateMachine || requested.contains(Reason.REPLAY)) && !isLogLong(situation);
     Taking taking =
         new Taking(
             situation.appliedIndex(),
@@ -281,11 +289,6 @@ final class SnapshotPolicy {
     return state instanceof Taking;
   }
 
-  /// See [Taking#index]; 0 in the other states.
-  long indexBeingTaken() {
-    return state instanceof Taking taking ? taking.index : 0;
-  }
-
   /// Whether the newest snapshot has all that the state machine has requested snapshots for.
   boolean meetsStateMachine() {
     return meetsStateMachine;
@@ -319,7 +322,7 @@ final class SnapshotPolicy {
   boolean applies(Reason reason, Situation situation) {
     return switch (reason) {
       case LONG_LOG -> isLogLong(situation) && hasNewEntries(situation);
-      case NODE_LOG -> requested.contains(reason) && hasNewEntries(situation);
+      case REPLAY, NODE_LOG -> requested.contains(reason) && hasNewEntries(situation);
       case DISK_SPACE ->
           isWorthFreeing(situation.unneededBytes(), situation) && mayReplace(situation);
       case MEMBER, STATE_MACHINE -> requested.contains(reason);

@@ -66,7 +66,7 @@ public final class Snapshots {
   private final StateMachine<?> stateMachine;
   private final StateDamage stateDamage;
   private final SnapshotStore store;
-  private final SnapshotOptions options;
+  private final LogCuts cuts;
   private final SnapshotPolicy policy;
   private final SnapshotPolicy.Situation situation = new ReplicaSituation();
   private final SnapshotFiles files;
@@ -124,7 +124,8 @@ public final class Snapshots {
     this.stateMachine = stateMachine;
     this.stateDamage = stateDamage;
     this.store = transfers.store();
-    this.options = context.options().snapshots();
+    SnapshotOptions options = context.options().snapshots();
+    this.cuts = new LogCuts(options, state.entryIndex(), log.replay());
     this.policy = new SnapshotPolicy(options);
     this.files =
         new SnapshotFiles(group, store, transfers.background(), newest, this::isBeingWritten);
@@ -211,6 +212,7 @@ public final class Snapshots {
     return () -> {
       parts.forEach(part -> files.use(part.file()));
       loadedStates++;
+      cuts.clear();
       state.run();
     };
   }
@@ -343,6 +345,49 @@ public final class Snapshots {
 
   public void applied(long commandBytes) {
     policy.applied(commandBytes);
+    if (!isDropped()) {
+      cuts.applied(commandBytes);
+    }
+  }
+
+  /// An entry without a command was applied.
+  public void appliedOther() {
+    if (!isDropped()) {
+      cuts.applied(0);
+    }
+  }
+
+  /// About the size of the applied entries that neither a snapshot nor the one under way covers.
+  public long replayBytes() {
+    return cuts.replayBytes();
+  }
+
+  /// Takes a snapshot, so that a start has less to apply.
+  public void shortenReplay() {
+    if (applyQueue.appliedIndex() > index()) {
+      policy.requestForReplay();
+      mailbox.requestStep();
+    }
+  }
+
+  /// Drops the entries up to `last`: now if a snapshot covers them, and the others with the next
+  /// one. Another member's snapshot may cover entries that are not durable here yet.
+  public void dropWhenCovered(long last) {
+    cuts.giveUp(last);
+    long end = Math.min(last, Math.min(index(), applyQueue.appliedIndex()));
+    if (end > engine.status().baseIndex()) {
+      writes.whenDurable(() -> mailbox.add(new Input.Snapshotted(end, 0)));
+      context.wakeUp();
+    }
+  }
+
+  /// As [#dropWhenCovered], and takes that snapshot. Only a snapshot replaces the founding of the
+  /// group.
+  public void replaceEntries(long last) {
+    dropWhenCovered(last);
+    if (index() < Math.max(1, last)) {
+      shortenReplay();
+    }
   }
 
   /// The disk is full: frees the state files that only snapshots keep. Only other members may need
@@ -387,7 +432,7 @@ public final class Snapshots {
     if (applyQueue.appliedIndex() > covered) {
       policy.requestForNodeLog();
     } else if (applyQueue.appliedIndex() == covered && covered > 0) {
-      writes.whenDurable(() -> mailbox.add(new Input.Snapshotted(covered, 0, 0)));
+      writes.whenDurable(() -> mailbox.add(new Input.Snapshotted(covered, 0)));
     }
     mailbox.requestStep();
   }
@@ -446,7 +491,7 @@ public final class Snapshots {
   /// finds the entry again.
   public void dropFirstEntry() {
     if (keepsFirstEntry()) {
-      writes.whenDurable(() -> mailbox.add(new Input.Snapshotted(1, 0, 0)));
+      writes.whenDurable(() -> mailbox.add(new Input.Snapshotted(1, 0)));
     }
   }
 
@@ -491,7 +536,7 @@ public final class Snapshots {
   boolean dropEntries(long index) {
     boolean areGone = engine.status().baseIndex() >= index;
     if (!areGone) {
-      mailbox.add(new Input.Snapshotted(index, 0, 0));
+      mailbox.add(new Input.Snapshotted(index, 0));
     }
     return areGone;
   }
@@ -532,13 +577,9 @@ public final class Snapshots {
     return policy.isTaking();
   }
 
-  /// The last entry that the snapshot under way covers, or 0.
-  public long indexBeingTaken() {
-    return policy.indexBeingTaken();
-  }
-
   public void take(SnapshotMetadata metadata, StateMachine.View view) {
     Taking taking = policy.begin(situation);
+    cuts.snapshotBegins();
     lastAttempt++;
     turns.begin(mailbox);
     Runnable endWrite = files.beginWrite(metadata.head().index());
@@ -584,6 +625,7 @@ public final class Snapshots {
 
   private void ended(Taking taking, Attempt attempt) {
     turns.end();
+    cuts.snapshotEnded(attempt.written.isPresent());
     failure = attempt.refusal;
     if (taking.format() == Format.FORMER_FILES) {
       files.setInFormerFormat(attempt.written);
@@ -616,15 +658,10 @@ public final class Snapshots {
     if (!isBeingFetched() && SnapshotPolicy.isWorthFreeing(files.bytesOfPrevious(), situation)) {
       files.makeRoom();
     }
-    if (taking.overridesFetch() || !isBeingFetched()) {
-      mailbox.add(
-          taking.keepsNoEntries()
-              ? new Input.Snapshotted(snapshot.index(), 0, 0)
-              : new Input.Snapshotted(
-                  snapshot.index(), options.keptCommands(), options.keptBytes()));
-    } else {
-      mailbox.requestStep(); // its status tells of the snapshot
-    }
+    boolean areNeeded = !taking.overridesFetch() && isBeingFetched();
+    long kept =
+        taking.keepsNoEntries() && !areNeeded ? 0 : cuts.keptEntries(snapshot.index(), areNeeded);
+    mailbox.add(new Input.Snapshotted(snapshot.index(), kept));
   }
 
   private boolean isDropped() {
@@ -634,6 +671,7 @@ public final class Snapshots {
   /// The node has dropped the group and is writing that down. It deletes the files of the group
   /// when all background work has ended, since that work may still write a snapshot.
   public void drop() {
+    cuts.clear();
     postpone();
     abandonFetch();
   }

@@ -254,10 +254,10 @@ class RecoveredStateTest {
     recovery.replay(SEGMENT, codec.encode(1, new MultiPaxosRecord.Chosen(100, 0, false)));
     GroupLog log = recovery.group(1).orElseThrow().log();
     assertThat(log.newBeginning(codec)).isEmpty();
-    Engine.Status started =
-        log.start(new NodeId(1), new EngineKind.MultiPaxos(), EngineOptions.DEFAULT).status();
-    assertThat(started.baseIndex()).isBetween(80L, 89L);
-    assertThat(started.lastIndex()).isEqualTo(100);
+    Engine started = log.start(new NodeId(1), new EngineKind.MultiPaxos(), EngineOptions.DEFAULT);
+    assertThat(started.evictedIndex()).isBetween(80L, 89L);
+    assertThat(started.status().baseIndex()).isOne();
+    assertThat(started.status().lastIndex()).isEqualTo(100);
   }
 
   /// An uncommitted tail continued in this segment and was replaced. The previous segment, where it

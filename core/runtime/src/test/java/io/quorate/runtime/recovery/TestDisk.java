@@ -129,12 +129,12 @@ public final class TestDisk {
     long last = beforeRollback;
     groups.put(
         group,
-        LogSummary.of(
-            engine,
-            start(head, entries, committed),
-            command -> !command.equals(MAINTENANCE),
-            writesMax,
-            at -> new TreeSet<>(List.of(at <= last ? FIRST_RUN : node.value()))));
+        LogSummary.of(start(head, entries, committed))
+            .copy(
+                engine,
+                command -> !command.equals(MAINTENANCE),
+                writesMax,
+                at -> new TreeSet<>(List.of(at <= last ? FIRST_RUN : node.value()))));
     return this;
   }
 

@@ -19,7 +19,6 @@ import io.quorate.runtime.Notes;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.codec.PeerCodec;
 import io.quorate.runtime.codec.PeerMessage;
-import io.quorate.runtime.log.EntryMemory;
 import io.quorate.runtime.log.NodeLog;
 import io.quorate.runtime.log.Writes;
 import io.quorate.runtime.peer.Peers;
@@ -69,8 +68,7 @@ class ReplicaTest {
             () -> {});
     MemoryAccounts memory = new MemoryAccounts(MemoryTable.ofHeap(1L << 30));
     NodeContext context = new NodeContext(SELF, OPTIONS, ports);
-    NodeLog log =
-        NodeLog.create(context, ports.log(), new EntryMemory(memory, () -> false, () -> false));
+    NodeLog log = NodeLog.create(context, ports.log(), memory, () -> false);
     Peers peers = Peers.create(context, ports.network(), new RecoveredState(), log, (_, _) -> {});
     RequestQueue queue = new RequestQueue(100, memory.of(Share.COMMANDS), 1 << 20, () -> {});
     shared = SharedParts.create(context, ports, log, peers, queue);

@@ -22,7 +22,6 @@ import io.quorate.server.keyspace.request.KeyspaceHistory;
 import io.quorate.server.keyspace.request.KeyspaceRequests;
 import io.quorate.server.keyspace.request.SessionIds;
 import io.quorate.server.keyspace.space.Compactor;
-import io.quorate.server.keyspace.space.IdleFlush;
 import io.quorate.server.keyspace.space.KeyspaceSize;
 import io.quorate.server.keyspace.watch.ChangeFeed;
 import io.quorate.store.FileHealth;
@@ -56,7 +55,6 @@ public final class Keyspace {
   private final KeyspaceHistory history;
 
   private final Compactor compactor;
-  private final IdleFlush idleFlush;
   private final KeyspaceRequests requests;
   private final LongSupplier now;
   private final KeyspaceVisits visits;
@@ -87,7 +85,6 @@ public final class Keyspace {
     this.visits = visits;
     this.visit = visits.queue().add(this::runVisit);
     this.compactor = new Compactor(keys, entry.quota(), memory.resident(), now.getAsLong());
-    this.idleFlush = new IdleFlush(keys, now.getAsLong());
     this.local = local;
     this.responses = memory.accounts().of(Share.RESPONSES).part();
     this.watcherShare = new WatcherShare(memory.accounts().of(Share.CLIENTS));
@@ -334,12 +331,7 @@ public final class Keyspace {
     if (!keys.floor().isReached() || history.isPending()) {
       return Visit.NOW;
     }
-    return Math.min(flushesWhenIdle() ? idleFlush.nextCheck() : Visit.NEVER, compactor.nextCheck());
-  }
-
-  /// Only further keyspaces can be many.
-  private boolean flushesWhenIdle() {
-    return !entry.isDefault();
+    return compactor.nextCheck();
   }
 
   /// Ends overdue leases and compacts the history, if this node leads. To be called in each visit.
@@ -355,9 +347,6 @@ public final class Keyspace {
     keys.floor().maintain();
     leases.maintain(endsSessionsInParts);
     history.maintain(ids);
-    if (flushesWhenIdle()) {
-      idleFlush.maintain(now.getAsLong());
-    }
     compactor.maintain(entry.settings().retention().orElse(compaction), now.getAsLong());
   }
 

@@ -54,10 +54,11 @@ public record ServerNode(
   private static final int COMMAND_OVERHEAD = 1 << 20;
 
   /// Snapshots of keyspaces name the files of their values instead of containing them. So they are
-  /// cheap, and frequent ones keep the log short, which is in memory and is read at a start. But
-  /// after each one, puts copy the pages of keys that they change, which costs collector time.
+  /// cheap, and frequent ones leave a start little to apply. But after each one, puts copy the
+  /// pages of keys that they change, which costs collector time. Only the segments limit the
+  /// entries for members that are behind.
   private static final SnapshotOptions SNAPSHOTS =
-      new SnapshotOptions(24 << 20, Long.MAX_VALUE, 4 << 20, Long.MAX_VALUE, 2, 128 << 20);
+      new SnapshotOptions(24 << 20, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, 2, 128 << 20);
 
   /// Opens the node. It hosts no groups yet and is not started.
   ///

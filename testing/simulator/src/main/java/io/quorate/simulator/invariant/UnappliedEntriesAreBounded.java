@@ -9,7 +9,7 @@ import io.quorate.simulator.world.Rule;
 import io.quorate.simulator.world.Settings;
 
 /// A follower appends no entries while the committed ones that it has not applied fill the account
-/// of the logs and its greatest overdraft.
+/// of the logs.
 final class UnappliedEntriesAreBounded implements Observer.OnRun {
   private static final Rule RULE = Rule.of(UnappliedEntriesAreBounded.class);
 
@@ -17,7 +17,7 @@ final class UnappliedEntriesAreBounded implements Observer.OnRun {
 
   UnappliedEntriesAreBounded(Settings settings) {
     int bytes = settings.sizes().logMemoryBytes();
-    entriesMax = bytes == 0 ? Long.MAX_VALUE : 3L * bytes / SnapshotOptions.ENTRY_OVERHEAD;
+    entriesMax = bytes == 0 ? Long.MAX_VALUE : bytes / SnapshotOptions.ENTRY_OVERHEAD;
   }
 
   @Override

@@ -28,6 +28,7 @@ import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.simulator.event.Alarm;
 import io.quorate.simulator.event.TraceEvent;
 import io.quorate.store.KvGroup;
+import io.quorate.wal.RecordLocation;
 import io.quorate.wal.Wal;
 import io.quorate.wal.snapshot.SnapshotStore;
 import java.io.UncheckedIOException;
@@ -115,7 +116,9 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
     this.work = work;
     this.wal = wal;
     this.random = random;
-    this.log = new SimulatedLog(wal, machine, work, settings.sizes().segmentBytes(), this::durable);
+    this.log =
+        new SimulatedLog(
+            wal, machine, work, settings.sizes().segmentBytes(), this::located, this::durable);
     this.recovered = recovered;
     this.application = application;
     this.registry = registry;
@@ -511,6 +514,10 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
   @Override
   public void meet(NodeId peer, long incarnation, Consumer<Optional<String>> verdict) {
     machine.schedule(this, () -> node.meet(peer, incarnation, verdict));
+  }
+
+  private void located(List<RecordLocation> locations) {
+    node.located(locations);
   }
 
   private void durable(long ticket) {

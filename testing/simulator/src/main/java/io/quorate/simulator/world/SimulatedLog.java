@@ -6,10 +6,13 @@ import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.runtime.codec.StoredVersion;
 import io.quorate.runtime.port.Ports;
 import io.quorate.wal.LogRecord;
+import io.quorate.wal.RecordLocation;
 import io.quorate.wal.Wal;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /// Writes a node's log as the log thread does in production: records that are submitted while the
@@ -26,6 +29,7 @@ final class SimulatedLog implements Ports.Log {
   private final BackgroundWork background;
   private final int segmentBytes;
   private final LongConsumer durable;
+  private final Consumer<List<RecordLocation>> located;
   private final ArrayDeque<Submission> waiting = new ArrayDeque<>();
   private List<Submission> batch = List.of();
   private StoredVersion submittedVersion = StoredVersion.INITIAL;
@@ -34,7 +38,13 @@ final class SimulatedLog implements Ports.Log {
   /// @param background creates and deletes segments
   /// @param durable receives the ticket up to which everything is durable
   SimulatedLog(
-      Wal wal, Machine machine, BackgroundWork background, int segmentBytes, LongConsumer durable) {
+      Wal wal,
+      Machine machine,
+      BackgroundWork background,
+      int segmentBytes,
+      Consumer<List<RecordLocation>> located,
+      LongConsumer durable) {
+    this.located = located;
     this.wal = wal;
     this.machine = machine;
     this.background = background;
@@ -56,6 +66,11 @@ final class SimulatedLog implements Ports.Log {
     if (batch.isEmpty()) {
       begin();
     }
+  }
+
+  @Override
+  public List<LogRecord> read(List<RecordLocation> locations) throws IOException {
+    return wal.read(locations);
   }
 
   @Override
@@ -162,7 +177,7 @@ final class SimulatedLog implements Ports.Log {
     if (mayNeedSegment(records)) {
       background.finishForLog();
     }
-    wal.append(records);
+    located.accept(wal.append(records));
   }
 
   private boolean mayNeedSegment(List<LogRecord> records) {

@@ -492,6 +492,7 @@ public final class World {
           work.openSnapshots(),
           identity,
           settings.logOptions(work.ofLog()),
+          settings.sizes().snapshotBytes() / 4,
           record ->
               records
                   .computeIfAbsent(record.group(), _ -> new ArrayList<>())

@@ -15,6 +15,8 @@ import io.quorate.runtime.recovery.StoppedNode;
 import io.quorate.runtime.recovery.Storage;
 import io.quorate.runtime.recovery.WriteFilter;
 import io.quorate.wal.Identity;
+import io.quorate.wal.LogRecord;
+import io.quorate.wal.RecordLocation;
 import io.quorate.wal.WalOptions;
 import io.quorate.wal.memory.MemoryDisk;
 import io.quorate.wal.snapshot.SnapshotStore;
@@ -162,7 +164,7 @@ final class CopiedMachine {
 
   private Storage open(MemoryDisk from, SnapshotStore store) throws IOException {
     Identity identity = new Identity(1, id.value(), id.value());
-    return Storage.open(from, store, identity, LOG, world.options.snapshots(), _ -> {});
+    return Storage.open(from, store, identity, LOG, world.options.snapshots().keptBytes(), _ -> {});
   }
 
   /// Opens a disk of this machine as the commands for a stopped server do.
@@ -172,11 +174,20 @@ final class CopiedMachine {
 
   private void startNode(Storage.Intact intact) {
     Ports.Log log =
-        (ticket, records) ->
+        new Ports.Log() {
+          @Override
+          public void write(long ticket, List<LogRecord> records) {
             later(() -> {
-              intact.wal().append(records);
-              Objects.requireNonNull(node).durable(ticket);
+              Objects.requireNonNull(node).located(intact.wal().append(records));
+              node.durable(ticket);
             });
+          }
+
+          @Override
+          public List<LogRecord> read(List<RecordLocation> locations) throws IOException {
+            return intact.wal().read(locations);
+          }
+        };
     Ports ports =
         new Ports(
             this::send,

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The account of the logs holds a hundred commands, and only a full account causes snapshots.
+/// The account of the logs holds a hundred commands, and only the limit of a replay causes
+/// snapshots.
 @ParameterizedClass
 @MethodSource("engines")
 class LogMemoryTest {
@@ -47,14 +48,24 @@ class LogMemoryTest {
   }
 
   @Test
-  void entries_count_until_a_snapshot_replaces_them_or_their_group_is_dropped() {
-    write(leader, 1, 90);
-    assertThat(logBytes(follower)).isBetween(90L * ENTRY_BYTES, ACCOUNT);
-    write(leader, 1, 30);
-    assertThat(logBytes(follower)).isBetween(10L * ENTRY_BYTES, 30L * ENTRY_BYTES);
+  void applied_entries_leave_only_their_index_until_their_group_is_dropped() {
+    write(leader, 1, 150);
+    for (NodeId node : NoteGroups.NODES) {
+      assertThat(status(node).baseIndex()).isZero();
+      assertThat(logBytes(node)).isBetween(1L, 150 * 48L);
+    }
     nodes.process(follower).drop(1);
     nodes.process(follower).drop(2);
     assertThat(logBytes(follower)).isZero();
+  }
+
+  @Test
+  void the_entries_for_a_slow_follower_stay_within_the_cache() {
+    nodes.pace(follower).stallDisk(TIMEOUT.multipliedBy(5).toNanos());
+    write(leader, 1, 20);
+    assertThat(logBytes(leader)).isGreaterThan(19L * ENTRY_BYTES);
+    write(leader, 1, 130);
+    assertThat(logBytes(leader)).isLessThan(ACCOUNT / 4 + 150 * 48);
   }
 
   @Test
@@ -63,7 +74,7 @@ class LogMemoryTest {
     stopApplying(follower);
     assertThat(write(leader, 1, 1000)).allMatch(LogMemoryTest::isDone);
     nodes.pass(TIMEOUT.multipliedBy(20));
-    assertThat(logBytes(follower)).isBetween(ACCOUNT, ACCOUNT + 5 * ENTRY_BYTES);
+    assertThat(logBytes(follower)).isBetween(ACCOUNT / 4 * 3, ACCOUNT / 4 * 3 + 5 * ENTRY_BYTES);
     assertThat(status(follower).leader()).hasValue(leader);
     assertThat(status(follower).epoch()).isEqualTo(epoch);
 
@@ -77,7 +88,7 @@ class LogMemoryTest {
     stopApplying(leader);
     List<CompletableFuture<Outcome<Integer>>> writes = write(leader, 1, 150);
     writes.addAll(write(follower, 1, 150));
-    assertThat(logBytes(leader)).isBetween(ACCOUNT, ACCOUNT + 5 * ENTRY_BYTES);
+    assertThat(logBytes(leader)).isBetween(ACCOUNT / 4 * 3, ACCOUNT / 4 * 3 + 5 * ENTRY_BYTES);
 
     resumeApplying(leader);
     assertThat(writes).allMatch(LogMemoryTest::isDone);
@@ -105,7 +116,9 @@ class LogMemoryTest {
     for (int i = 0; i < 10; i++) {
       assertThat(write(leader, 1 + i % 2, 60)).allMatch(LogMemoryTest::isDone);
     }
-    assertThat(logBytes(follower)).isBetween(4 * ACCOUNT, 4 * ACCOUNT + 5 * ENTRY_BYTES);
+    assertThat(
+            nodes.groups(follower).stream().mapToLong(group -> group.status().appliedIndex()).sum())
+        .isBetween(400L, 440L);
 
     resumeApplying(follower);
     assertThat(applied(follower)).isEqualTo(applied(leader));
@@ -113,9 +126,9 @@ class LogMemoryTest {
   }
 
   @Test
-  void caches_and_views_lend_the_memory_for_a_member_that_fetches_a_snapshot() {
+  void the_log_for_a_member_that_fetches_a_snapshot_takes_no_memory() {
     nodes.isolate(follower);
-    write(leader, 1, 120);
+    write(leader, 1, 220);
     nodes.pass(TIMEOUT.multipliedBy(5));
     assertThat(status(leader).baseIndex()).isPositive();
     nodes.pace(follower).stallBackground(UNTIL_HEALED); // it cannot store the snapshot
@@ -124,15 +137,12 @@ class LogMemoryTest {
     long base = status(leader).baseIndex();
     write(leader, 1, 240);
     assertThat(status(leader).baseIndex()).isEqualTo(base);
-    assertThat(logBytes(leader)).isBetween(2 * ACCOUNT, 3 * ACCOUNT);
-    assertThat(List.of(bytes(leader, Share.CACHES), bytes(leader, Share.VIEWS)))
-        .containsOnly((logBytes(leader) - ACCOUNT) / 2);
+    assertThat(logBytes(leader)).isLessThan(ACCOUNT / 2);
 
     resumeApplying(follower);
     assertThat(applied(follower)).isEqualTo(applied(leader));
     write(leader, 1, 10);
     assertThat(logBytes(leader)).isLessThan(ACCOUNT);
-    assertThat(bytes(leader, Share.CACHES) + bytes(leader, Share.VIEWS)).isZero();
   }
 
   @Test
