@@ -249,8 +249,6 @@ public final class EtcdServer implements AutoCloseable {
     repeat(FILE_COUNT_INTERVAL, () -> divideFiles(loops));
     repeat(options.watchProgressInterval(), services.watches()::reportProgress);
     repeat(RequestActivity.LOG_INTERVAL, () -> core.calls().activity().flushLog(logWriters));
-    // As in etcd, streams whose clients require a leader end after a while without one.
-    repeat(options.timing().electionTimeout(), core.calls()::endStreamsWithoutLeader);
   }
 
   private void divideFiles(int loops) {

@@ -358,7 +358,7 @@ class ForwardingTest {
   }
 
   @Test
-  void a_dead_replica_is_avoided_and_its_streams_end(@TempDir Path folder) {
+  void a_dead_replica_is_avoided_and_its_watch_continues(@TempDir Path folder) {
     try (PlacedCluster own = new PlacedCluster(3, folder)) {
       own.create("pair", 1, 2);
       var _ = own.kv(0, "pair", "hasleader", "true").put(PUT);
@@ -370,8 +370,13 @@ class ForwardingTest {
 
       RangeRequest local = READ.toBuilder().setSerializable(true).build();
       assertThat(own.kv(0, "pair").range(local).getCount()).isOne();
-      assertThatThrownBy(() -> watch.forEachRemaining(_ -> {}))
-          .hasMessageStartingWith("UNAVAILABLE");
+      own.restart(dead);
+      long revision = own.kv(0, "pair").put(PUT).getHeader().getRevision();
+      List<Long> watched = new ArrayList<>();
+      while (!watched.contains(revision)) {
+        watch.next().getEventsList().forEach(event -> watched.add(event.getKv().getModRevision()));
+      }
+      assertThat(watched).containsExactly(revision - 1, revision);
     }
   }
 }

@@ -178,6 +178,11 @@ final class PlacedCluster implements AutoCloseable {
     server(member).await("the registration", server(member).server().ready()::isDone);
   }
 
+  void stop(int member) {
+    killed.add(server(member));
+    server(member).close();
+  }
+
   void kill(int member) {
     killed.add(server(member));
     server(member).server().kill();

@@ -42,6 +42,10 @@ public interface WatchOutput<E> {
   /// All watchers of this client have received everything up to `revision`.
   void progress(long revision);
 
+  /// As [#progress(long)], but not for the client: its watchers could continue after `revision` at
+  /// another replica. It may come between two parts.
+  default void position(long revision) {}
+
   /// Nothing more will come for any watcher of this client.
   void ended(String reason);
 }

@@ -28,6 +28,11 @@ public record WatchRequest(
     this(key, rangeEnd, from, false, true, true, false, false);
   }
 
+  /// The same from another revision on.
+  public WatchRequest withFrom(long revision) {
+    return new WatchRequest(key, rangeEnd, revision, previous, puts, deletions, progress, parts);
+  }
+
   /// The exclusive end of the range, empty if there is none. Not for a single key.
   Bytes end() {
     return rangeEnd.length() == 1 && rangeEnd.at(0) == 0 ? Bytes.EMPTY : rangeEnd;

@@ -83,6 +83,10 @@ final class WatcherGroup<E> {
     this.kept = kept;
   }
 
+  int size() {
+    return size;
+  }
+
   boolean isEmpty() {
     return size == 0;
   }

@@ -43,6 +43,11 @@ public final class Watchers<E> {
   /// How many groups get old changes before the next new ones are delivered.
   private static final int GROUPS_MAX = 16;
 
+  /// The revisions between two reports of positions. More watchers make a report take longer.
+  private static final int REPORT_REVISIONS_MIN = 100;
+
+  private static final int REPORT_REVISIONS_PER_WATCHER = 10;
+
   private final EventEncoder<E> encoder;
   private final Set<WatchStream<E>> streams = new LinkedHashSet<>();
 
@@ -58,6 +63,12 @@ public final class Watchers<E> {
   /// Watchers that join a group at the next [#advance].
   private final Set<Watcher<E>> resuming = new LinkedHashSet<>();
 
+  /// The clients whose last reported position is compacted.
+  private final Set<WatchStream<E>> unreported = new LinkedHashSet<>();
+
+  private long reportedRevision;
+  private long reportedCompaction = -1;
+
   /// @param revision the present revision of the store
   public Watchers(EventEncoder<E> encoder, long revision) {
     this(encoder, revision, WatchLimits.DEFAULT, Runnable::run);
@@ -71,6 +82,7 @@ public final class Watchers<E> {
     this.encoder = encoder;
     this.limits = limits;
     this.whenMemory = whenMemory;
+    this.reportedRevision = revision;
     this.current = new WatcherGroup<>(encoder, limits, revision);
   }
 
@@ -93,6 +105,7 @@ public final class Watchers<E> {
   /// Removes a client and its watchers. Its output is not called any more.
   public void close(WatchStream<E> stream) {
     streams.remove(stream);
+    unreported.remove(stream);
     interrupted.remove(stream);
     stream.watchers.values().forEach(this::leave);
     stream.watchers.clear();
@@ -402,6 +415,38 @@ public final class Watchers<E> {
           }
           watcher.active = false;
         });
+  }
+
+  /// Reports the [positions][WatchOutput#position] after each compaction, and after many revisions.
+  /// Otherwise a quiet watcher would seem to need changes that are long gone.
+  public void reportPositionsIfDue(long compactRevision) {
+    long interval = REPORT_REVISIONS_MIN + (long) REPORT_REVISIONS_PER_WATCHER * current.size();
+    if (compactRevision != reportedCompaction || current.position - reportedRevision >= interval) {
+      reportedCompaction = compactRevision;
+      reportPositions();
+    } else if (!unreported.isEmpty()) {
+      unreported.stream()
+          .filter(stream -> stream.late.isEmpty())
+          .toList()
+          .forEach(this::reportPosition);
+    }
+  }
+
+  public void reportPositions() {
+    reportedRevision = current.position;
+    streams.forEach(this::reportPosition);
+  }
+
+  /// Reports the position of the client's slowest watcher, unless it is too old to be of use.
+  public void reportPosition(WatchStream<E> stream) {
+    long position =
+        current.position - stream.watchers.values().stream().mapToLong(this::lagOf).max().orElse(0);
+    if (position + 1 < reportedCompaction) {
+      unreported.add(stream);
+    } else {
+      unreported.remove(stream);
+      stream.output.position(position);
+    }
   }
 
   /// The watchers that are behind.

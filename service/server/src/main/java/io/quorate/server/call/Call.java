@@ -1,6 +1,7 @@
 package io.quorate.server.call;
 
 import io.grpc.Status;
+import io.quorate.server.base.rpc.Attachment;
 import io.quorate.server.base.rpc.OpenCall;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,6 +24,7 @@ public abstract sealed class Call<Q, A> implements OpenCall permits UnaryCall, S
   private volatile @Nullable Listeners listeners;
   private List<Step> steps = List.of();
   private int nextStep;
+  private Attachment attachment = Attachment.NONE;
 
   Call(ApiMethod<Q, A> method, CallHead head) {
     this.method = method;
@@ -50,6 +52,22 @@ public abstract sealed class Call<Q, A> implements OpenCall permits UnaryCall, S
   public final void begin(List<Step> all) {
     steps = all;
     proceed();
+  }
+
+  /// As [#begin(List)], for the part of a lasting call that one replica serves.
+  public final void begin(List<Step> all, Attachment part) {
+    attachment = part;
+    begin(all);
+  }
+
+  @Override
+  public final Attachment attachment() {
+    return attachment;
+  }
+
+  /// The steps from the present one on.
+  public final List<Step> remainingSteps() {
+    return steps.subList(nextStep - 1, steps.size());
   }
 
   /// Begins the next step.

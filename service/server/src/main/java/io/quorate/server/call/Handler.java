@@ -3,9 +3,11 @@ package io.quorate.server.call;
 import com.google.protobuf.Message;
 import io.quorate.server.base.rpc.Requests;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /// Executes the calls of a method that have passed all steps. It must not block.
@@ -38,10 +40,12 @@ public sealed interface Handler<Q, A> {
 
   /// @param message returns an answer as a protocol buffer, for JSON
   /// @param length returns the length of that
+  /// @param position only for streams that outlast their replica
   record Streaming<Q, A>(
       Function<StreamCall<Q, A>, Requests<Q>> body,
       Function<A, Message> message,
       ToIntFunction<A> length,
+      Optional<Supplier<StreamPosition<Q, A>>> position,
       Set<Trait> traits)
       implements Handler<Q, A> {}
 
@@ -55,14 +59,30 @@ public sealed interface Handler<Q, A> {
 
   static <Q, A extends Message> Handler<Q, A> streamAtMember(
       Function<StreamCall<Q, A>, Requests<Q>> body) {
-    return new Streaming<>(body, answer -> answer, Message::getSerializedSize, Set.of());
+    return new Streaming<>(
+        body, answer -> answer, Message::getSerializedSize, Optional.empty(), Set.of());
   }
 
   /// @param body finds its replica with [KeyspaceSelector#stream]
   static <Q, A extends Message> Handler<Q, A> streamAtReplica(
       Function<StreamCall<Q, A>, Requests<Q>> body) {
     return new Streaming<>(
-        body, answer -> answer, Message::getSerializedSize, Set.of(Trait.AT_REPLICA));
+        body,
+        answer -> answer,
+        Message::getSerializedSize,
+        Optional.empty(),
+        Set.of(Trait.AT_REPLICA));
+  }
+
+  /// As [#streamAtReplica], for a stream that continues at another replica if its own is lost.
+  static <Q, A extends Message> Handler<Q, A> lastingStream(
+      Supplier<StreamPosition<Q, A>> position, Function<StreamCall<Q, A>, Requests<Q>> body) {
+    return new Streaming<>(
+        body,
+        answer -> answer,
+        Message::getSerializedSize,
+        Optional.of(position),
+        Set.of(Trait.AT_REPLICA));
   }
 
   /// The same handler with more traits.
@@ -72,7 +92,7 @@ public sealed interface Handler<Q, A> {
     return switch (handler) {
       case Unary<Q, A> unary -> new Unary<>(unary.body, traits);
       case Streaming<Q, A> stream ->
-          new Streaming<>(stream.body, stream.message, stream.length, traits);
+          new Streaming<>(stream.body, stream.message, stream.length, stream.position, traits);
     };
   }
 }

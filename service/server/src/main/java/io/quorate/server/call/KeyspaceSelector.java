@@ -101,7 +101,7 @@ public final class KeyspaceSelector {
       InKeyspace<S, Q, A> handler) {
     return new Handler.Unary<>(
         (request, call) -> {
-          long named = group.applyAsLong(request);
+          long named = groupOf(call, group.applyAsLong(request));
           long wanted = call.scope().group(named);
           ReadOptions options = call.head().read();
           Keyspace found = keyspaces.find(call.keyspace()).orElse(null);
@@ -207,7 +207,7 @@ public final class KeyspaceSelector {
     return stream(
         client,
         followsRestore ? ANY_GROUP : group.known(),
-        isPermanent || group.known() != ANY_GROUP,
+        isPermanent || groupOf(client, group.known()) != ANY_GROUP,
         keyspace -> {
           group.serving().accept(keyspace.entry().group());
           if (group.knownHistory().isEmpty()) {
@@ -232,7 +232,7 @@ public final class KeyspaceSelector {
       long named,
       boolean isCertain,
       Function<Keyspace, Requests<Q>> call) {
-    long group = client.scope().group(named);
+    long group = client.scope().group(groupOf(client, named));
     String name = client.keyspace();
     Optional<Keyspace> keyspace = find(name, group);
     if (isCertain && keyspace.isPresent()) {
@@ -253,6 +253,11 @@ public final class KeyspaceSelector {
       client.fail(unknown(name));
     }
     return requests;
+  }
+
+  /// A resumed call stays in its group, whichever has the keyspace's name by now.
+  private static long groupOf(OpenCall call, long named) {
+    return call.attachment().isResumed() ? call.attachment().start().group() : named;
   }
 
   private Optional<Keyspace> find(String name, long group) {
@@ -276,13 +281,17 @@ public final class KeyspaceSelector {
     return switch (refreshed) {
       case Outcome.Done<?> _ when group == ANY_GROUP ->
           Catalogue.isPermanent(name) ? Errors.withoutEffect(INCOMPLETE) : unknown(name);
-      case Outcome.Done<?> _ ->
-          Status.NOT_FOUND.withDescription(
-              "quorate: keyspace '%s' with group %s was dropped"
-                  .formatted(name, Long.toUnsignedString(group)));
+      case Outcome.Done<?> _ -> dropped(name, group);
       case Outcome.Refused(var reason) -> Errors.ofRepeatable(reason);
       case Outcome.Unknown(var doubt) -> Errors.of(doubt);
     };
+  }
+
+  /// The error for a call that names the group of a former keyspace.
+  public static Status dropped(String name, long group) {
+    return Status.NOT_FOUND.withDescription(
+        "quorate: keyspace '%s' with group %s was dropped"
+            .formatted(name, Long.toUnsignedString(group)));
   }
 
   /// The error for a keyspace that does not exist. Clients should not retry.

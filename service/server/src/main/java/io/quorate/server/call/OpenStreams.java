@@ -1,6 +1,7 @@
 package io.quorate.server.call;
 
 import io.grpc.Status;
+import io.quorate.server.base.rpc.Attachment;
 import io.quorate.server.base.rpc.Errors;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The open streams that this member executes. Their clients stay connected for a long time, so
 /// these calls have to end when the server stops or has lost its leader. Calls that wait for a lock
-/// stay as long, and are kept for [#abort].
+/// stay as long, and are kept for [#abort(Predicate)].
 public final class OpenStreams {
   private final Set<StreamCall<?, ?>> calls = Collections.synchronizedSet(new LinkedHashSet<>());
   private final Set<Call<?, ?>> waiters = Collections.synchronizedSet(new LinkedHashSet<>());
@@ -56,13 +57,19 @@ public final class OpenStreams {
   }
 
   /// Ends the calls of clients that require a leader, if their keyspace has had none for a while.
-  /// They connect to another member.
+  /// They connect to another member. Other members get their lasting calls back, since this replica
+  /// may be cut off.
   ///
   /// @param isWithoutLeader gets the name of a keyspace
   public void loseLeader(Predicate<String> isWithoutLeader) {
     end(
         call -> call.head().requiresLeader() && isWithoutLeader.test(call.keyspace()),
         Errors.NO_LEADER);
+    abort(
+        call ->
+            call.attachment().origin() == Attachment.Origin.OTHER_MEMBER
+                && isWithoutLeader.test(call.keyspace()),
+        Errors.REPLICA_STUCK);
   }
 
   /// Ends the calls that need further changes of a keyspace whose replica gets none any more.
@@ -70,15 +77,22 @@ public final class OpenStreams {
   /// @param isRemoved gets the name of a keyspace
   public void loseReplica(Predicate<String> isRemoved) {
     end(call -> needsChanges(call) && isRemoved.test(call.keyspace()), Errors.NOT_SERVED_HERE);
+    abort(
+        call -> call instanceof UnaryCall<?, ?> && isRemoved.test(call.keyspace()),
+        Errors.NOT_SERVED_HERE);
   }
 
   /// As [#loseReplica], but without the help of their handlers, which may hang in a read.
   public void abort(Predicate<String> isStuck) {
+    abort(call -> isStuck.test(call.keyspace()), Errors.REPLICA_STUCK);
+  }
+
+  private void abort(Predicate<Call<?, ?>> isConcerned, Status error) {
     List<Call<?, ?>> all = new ArrayList<>(calls);
     all.addAll(waiters);
     all.stream()
-        .filter(call -> needsChanges(call) && isStuck.test(call.keyspace()))
-        .forEach(call -> call.abort(Errors.REPLICA_STUCK));
+        .filter(call -> needsChanges(call) && isConcerned.test(call))
+        .forEach(call -> call.abort(error));
   }
 
   private static boolean needsChanges(Call<?, ?> call) {

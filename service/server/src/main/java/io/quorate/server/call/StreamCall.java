@@ -6,7 +6,9 @@ import io.quorate.server.base.rpc.Answers;
 import io.quorate.server.base.rpc.DeferredRequests;
 import io.quorate.server.base.rpc.Requests;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /// A call with streams of requests and answers. Its requests wait until the steps have decided who
@@ -31,6 +33,11 @@ public final class StreamCall<Q, A> extends Call<Q, A> implements Answers<A> {
   /// Where the transport puts the requests. Others can [end the call][Requests#fail] there.
   public Requests<Q> requests() {
     return arriving;
+  }
+
+  /// Empty if the stream ends with its replica.
+  public Optional<StreamPosition<Q, A>> newPosition() {
+    return handler.position().map(Supplier::get);
   }
 
   /// Lets all requests pass a filter.

@@ -129,6 +129,7 @@ public final class UnaryCall<Q, A> extends Call<Q, A> implements Reply<A> {
 
   @Override
   public void abort(Status status) {
+    attachment().noteFailure(status);
     if (endWith(status) && abandoned != null) {
       abandoned.complete(true);
     }

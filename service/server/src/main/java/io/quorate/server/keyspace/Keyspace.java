@@ -293,6 +293,9 @@ public final class Keyspace {
   private void noteStatus(ReplicaStatus present, ReplicaStatus next) {
     Engine.Status before = present.engine();
     Engine.Status after = next.engine();
+    if (before.leads() && !after.leads()) {
+      leases.noteLostLeadership();
+    }
     if (before.epoch() != after.epoch()
         || before.configurationIndex() != after.configurationIndex()
         || !before.leader().equals(after.leader())

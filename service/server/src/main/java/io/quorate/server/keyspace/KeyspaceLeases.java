@@ -71,6 +71,11 @@ public final class KeyspaceLeases {
     tick();
   }
 
+  /// The next leader needs the renewals sooner than the next visit would send them.
+  void noteLostLeadership() {
+    nodeThread.execute(keeper::leaveOfficeIfDeposed);
+  }
+
   private void tick() {
     keeper.tick();
     scheduleTick();

@@ -1,5 +1,8 @@
 package io.quorate.simulator.server;
 
+import io.grpc.MethodDescriptor;
+import io.quorate.api.etcd.LeaseGrantRequest;
+import io.quorate.api.etcd.LeaseGrpc;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.KeyRange;
@@ -19,12 +22,14 @@ import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.PlacementCommand;
 import io.quorate.server.cluster.Quota;
 import io.quorate.server.cluster.TaggedSettings;
+import io.quorate.simulator.world.Rule;
 import io.quorate.simulator.world.Settings;
 import io.quorate.simulator.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -36,6 +41,7 @@ final class PlacedKeyspace implements AutoCloseable {
   static final String NAME = "placed";
   static final int MEMBERS = 5;
   static final Duration LONG = Duration.ofSeconds(60);
+  private static final Rule RESPONSIVE = new Rule("HealthyKeyspacesRespond");
 
   final SimulatedCluster cluster;
   final World world;
@@ -53,6 +59,16 @@ final class PlacedKeyspace implements AutoCloseable {
     submit(
         new PlacementCommand.Configure(
             Optional.empty(), Optional.of(true), Optional.empty(), Optional.empty()));
+    create(engine, ids);
+  }
+
+  /// Drops the keyspace, and creates another one with its name.
+  void replace(EngineName engine, List<NodeId> ids) {
+    submit(new KeyspaceCommand.Drop(NAME, OptionalLong.empty()));
+    create(engine, ids);
+  }
+
+  private void create(EngineName engine, List<NodeId> ids) {
     submit(
         new KeyspaceCommand.Create(
             NAME,
@@ -94,6 +110,30 @@ final class PlacedKeyspace implements AutoCloseable {
     submit(
         new KeyspaceCommand.Move(
             entry.group(), entry.placement().version(), new TreeSet<>(ids(members))));
+  }
+
+  void awaitMove() {
+    Duration deadline = world.time().plus(LONG);
+    while (entry().placement().isMoving()) {
+      RESPONSIVE.require(world.time().compareTo(deadline) < 0, "the move does not end");
+      world.advance(Duration.ofMillis(200));
+    }
+  }
+
+  /// Sends a request once, to member 1, while there is no fault.
+  <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
+    SingleCall<Q, A> call = SingleCall.of(this, 1, method, request);
+    world.await(RESPONSIVE.name(), LONG, () -> call.end.isPresent());
+    RESPONSIVE.require(
+        !call.responses.isEmpty(), "%s fails: %s", method.getFullMethodName(), call.end);
+    return call.responses.getFirst();
+  }
+
+  void grant(long lease, long ttl) {
+    var _ =
+        call(
+            LeaseGrpc.getLeaseGrantMethod(),
+            LeaseGrantRequest.newBuilder().setID(lease).setTTL(ttl).build());
   }
 
   /// Runs requests for the keyspace at one member, in a new thread.

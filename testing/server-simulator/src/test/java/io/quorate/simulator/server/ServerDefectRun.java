@@ -28,6 +28,11 @@ public final class ServerDefectRun implements DefectSimulation {
   /// The same for [PlacementUnderFaultsTest#shortScenario].
   private static final String MOVES = "moves";
 
+  /// The same for [RandomReplicaLosses], and for [LastingCallsTest#moveLease].
+  private static final String STREAMS = "streams";
+
+  private static final String MOVED_LEASE = "moved-lease";
+
   /// The same for [FloodedKeyspace].
   private static final String FLOOD = "flood";
 
@@ -114,6 +119,12 @@ public final class ServerDefectRun implements DefectSimulation {
     }
     if (name.equals(FORWARDING)) {
       return seed -> RandomForwarding.brokenRule(seed, engine);
+    }
+    if (name.equals(STREAMS)) {
+      return seed -> brokenRule(() -> RandomReplicaLosses.simulate(seed, engine));
+    }
+    if (name.equals(MOVED_LEASE)) {
+      return seed -> brokenRule(() -> LastingCallsTest.moveLease(seed, engine));
     }
     if (name.equals(MOVES)) {
       return seed -> brokenRule(PlacementUnderFaultsTest.shortScenario(engine, seed));

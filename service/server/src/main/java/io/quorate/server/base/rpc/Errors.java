@@ -82,7 +82,11 @@ public final class Errors {
 
   public static final String MOVED = "quorate: the keyspace has left this member; try again";
 
-  /// The replica has moved. Clients resume, and their next call is forwarded.
+  /// Ends the calls of a keyspace that was dropped, or replaced by a restore.
+  public static final Status DROPPED =
+      Status.UNAVAILABLE.withDescription("quorate: the keyspace was dropped");
+
+  /// The replica has moved. The client's member, or else the client, turns to another one.
   public static final Status NOT_SERVED_HERE = Status.UNAVAILABLE.withDescription(MOVED);
 
   /// As [#NOT_SERVED_HERE], for a replica that makes no progress.
@@ -133,6 +137,13 @@ public final class Errors {
     return isStopped(error)
         || Objects.equals(error.getDescription(), REPLICA_STUCK.getDescription())
         || Objects.equals(error.getDescription(), NOT_SERVED_HERE.getDescription());
+  }
+
+  /// Whether a replica has not got the response of a leader.
+  public static boolean isLackOfLeader(Status error) {
+    return isSame(error, NO_LEADER)
+        || isSame(error, of(Reason.NO_LEADER))
+        || isSame(error, of(Reason.LEADER_CHANGED));
   }
 
   /// No replica has taken a forwarded call in time.

@@ -45,6 +45,11 @@ public interface OpenCall {
   /// Charges the client's connection to a [tenant][MemoryHolder#tenant].
   default void assignTo(String keyspace) {}
 
+  /// Lets the call continue at another replica, if it is a lasting one.
+  default Attachment attachment() {
+    return Attachment.NONE;
+  }
+
   /// Measures the stages of the call; null if this member does not have the client's connection.
   default @Nullable RequestTimer timer() {
     return null;

@@ -74,6 +74,7 @@ public final class Admission implements MetricSource, KeyspaceDuty {
   /// always work.
   public void admit(Call<?, ?> call) {
     if ((turns.size() <= 1 && limits.isEmpty())
+        || call.attachment().isResumed()
         || !(call instanceof UnaryCall<?, ?> unary)
         || !unary.work().effect().usesKeyspace()) {
       call.proceed();

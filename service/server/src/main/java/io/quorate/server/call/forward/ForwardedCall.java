@@ -8,6 +8,8 @@ import io.quorate.runtime.Outcome;
 import io.quorate.runtime.Outcome.Doubt;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.server.base.peer.MemberStream;
+import io.quorate.server.base.rpc.Attachment;
+import io.quorate.server.base.rpc.Checkpoint;
 import io.quorate.server.base.rpc.Errors;
 import io.quorate.server.call.CallHead;
 import java.time.Duration;
@@ -29,6 +31,10 @@ final class ForwardedCall implements MemberStream.Listener {
   private static final Backoff BACKOFF =
       Backoff.exponential(Duration.ofMillis(10), Duration.ofMillis(200));
 
+  private static final Status EVICTED =
+      Status.UNAVAILABLE.withDescription(
+          "quorate: a member had no memory for this call; try again");
+
   /// The side of the call that faces the client. Called on the node's thread.
   interface Client {
     /// Whether another replica may execute the call although one may have done so.
@@ -42,6 +48,9 @@ final class ForwardedCall implements MemberStream.Listener {
 
     default void onReady() {}
 
+    /// Receives the replica's checkpoints.
+    Attachment attachment();
+
     /// Ends the call, unless its last response has done so.
     void onStatus(Status status);
 
@@ -54,7 +63,7 @@ final class ForwardedCall implements MemberStream.Listener {
   private final ForwardingParts parts;
   private final CallHead head;
   private final boolean isAuthenticated;
-  private final ForwardedRequest.Body body;
+  private ForwardedRequest.Body body;
   private final Client client;
   private final Queue<NodeId> candidates = new ArrayDeque<>();
 
@@ -83,7 +92,11 @@ final class ForwardedCall implements MemberStream.Listener {
     this.parts = parts;
     this.head = head;
     this.isAuthenticated = head.identity().hasValidToken();
-    this.body = body;
+    Attachment attachment = client.attachment();
+    this.body =
+        attachment.isLasting() && parts.canResume().getAsBoolean()
+            ? body.withCheckpoint(attachment.start())
+            : body;
     this.client = client;
     this.mayHaveEffect = mayHaveEffect;
   }
@@ -91,6 +104,9 @@ final class ForwardedCall implements MemberStream.Listener {
   void begin(long connection, Runnable ended) {
     clientId = connection;
     onEnd = ended;
+    if (client.attachment().isResumed() && !body.isResumed()) {
+      end(Errors.NOT_SERVED_HERE); // a replica of an earlier release would ignore the position
+    }
     resetDeadline();
     beginRound();
   }
@@ -185,6 +201,8 @@ final class ForwardedCall implements MemberStream.Listener {
         isOverloaded |= reason == Reason.OVERLOADED;
         offerToNext();
       }
+      case Outcome.Unknown(var doubt) when hasResponded && body.checkpoint().isPresent() ->
+          end(doubt == Doubt.TIMED_OUT ? Errors.REPLICA_STUCK : EVICTED);
       case Outcome.Unknown<Bytes> _ -> loseReplica(Errors.of(Doubt.TIMED_OUT));
     }
   }
@@ -208,7 +226,7 @@ final class ForwardedCall implements MemberStream.Listener {
           end(status);
         }
       }
-      case ACCEPTED, MESSAGE, PART, LAST_PART -> {
+      case ACCEPTED, CHECKPOINT, MESSAGE, PART, LAST_PART -> {
         respond(result, ended);
         hasEnded = true;
         onEnd.run();
@@ -219,10 +237,15 @@ final class ForwardedCall implements MemberStream.Listener {
   private void respond(ReplicaResponse response, Attempt source) {
     if (!hasResponded) {
       hasResponded = true;
+      body = body.withMessage(Bytes.EMPTY); // it is not sent again, and may be long
       parts.routes().accepted(head.keyspace(), source.member, response.leader());
     }
     ResponseMetadata.apply(response.metadata(), head);
-    client.onResponse(response, source.stream);
+    if (response.kind() == ReplicaResponse.Kind.CHECKPOINT) {
+      client.attachment().report(Checkpoint.read(Wire.decoder(response.content())));
+    } else {
+      client.onResponse(response, source.stream);
+    }
   }
 
   private void loseReplica(Status status) {

@@ -4,6 +4,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
 import io.quorate.kv.session.SessionLevel;
+import io.quorate.server.base.rpc.Checkpoint;
 import io.quorate.server.call.CallHead;
 import io.quorate.server.call.CallScope;
 import io.quorate.server.call.StreamGroup;
@@ -29,6 +30,10 @@ record ForwardedRequest(
   private static final int TOKEN = 1;
   private static final int COMMON_NAME = 2;
 
+  // The bits of the first byte.
+  private static final int LAST_RESORT = 1;
+  private static final int HAS_CHECKPOINT = 2;
+
   /// The method of [io.quorate.server.base.peer.MemberCalls].
   static final String METHOD = "forward";
 
@@ -36,8 +41,30 @@ record ForwardedRequest(
   /// @param partFormat the [format][io.quorate.server.base.rpc.PartEncoder#format] in which the
   ///   client's transport takes long responses; empty if it takes none
   /// @param shortBytesMax see [io.quorate.server.base.rpc.Reply#shortBytesMax]
-  /// @param message the request of a unary call
-  record Body(String method, String partFormat, int shortBytesMax, Bytes message) {
+  /// @param message the request of a unary call, or the position of a stream
+  /// @param checkpoint only for a lasting call
+  record Body(
+      String method,
+      String partFormat,
+      int shortBytesMax,
+      Bytes message,
+      Optional<Checkpoint> checkpoint) {
+    Body(String method, String partFormat, int shortBytesMax, Bytes message) {
+      this(method, partFormat, shortBytesMax, message, Optional.empty());
+    }
+
+    Body withMessage(Bytes other) {
+      return new Body(method, partFormat, shortBytesMax, other, checkpoint);
+    }
+
+    Body withCheckpoint(Checkpoint start) {
+      return new Body(method, partFormat, shortBytesMax, message, Optional.of(start));
+    }
+
+    boolean isResumed() {
+      return checkpoint.filter(Checkpoint::isEstablished).isPresent();
+    }
+
     static Body ofStream(String method) {
       return new Body(method, "", 0, Bytes.EMPTY);
     }
@@ -51,7 +78,13 @@ record ForwardedRequest(
   }
 
   Bytes encode() {
-    Encoder out = new Encoder().flag(isLastResort).varint(client);
+    Encoder out =
+        new Encoder()
+            .u8(
+                (isLastResort ? LAST_RESORT : 0)
+                    | (body.checkpoint.isPresent() ? HAS_CHECKPOINT : 0));
+    body.checkpoint.ifPresent(start -> start.write(out));
+    out.varint(client);
     Wire.writeText(head.keyspace(), out);
     Wire.writeText(head.address(), out);
     Wire.writeText(head.scope().address().orElse(""), out);
@@ -69,7 +102,10 @@ record ForwardedRequest(
   /// @param results receives the metadata of the responses
   static ForwardedRequest decode(Bytes bytes, Identities identities, ResponseMetadata results) {
     Decoder<IllegalArgumentException> in = Wire.decoder(bytes);
-    boolean isLastResort = in.flag();
+    int bits = in.u8();
+    boolean isLastResort = (bits & LAST_RESORT) != 0;
+    Optional<Checkpoint> checkpoint =
+        (bits & HAS_CHECKPOINT) == 0 ? Optional.empty() : Optional.of(Checkpoint.read(in));
     long client = in.varint();
     String keyspace = Wire.readText(in);
     String address = Wire.readText(in);
@@ -92,7 +128,7 @@ record ForwardedRequest(
                 results::streamGroup,
                 in.flag() ? OptionalLong.of(in.u64()) : OptionalLong.empty(),
                 results::streamHistory));
-    Body body = new Body(Wire.readText(in), Wire.readText(in), in.u32(), in.rest());
+    Body body = new Body(Wire.readText(in), Wire.readText(in), in.u32(), in.rest(), checkpoint);
     return new ForwardedRequest(isLastResort, client, head, isAuthenticated, body);
   }
 

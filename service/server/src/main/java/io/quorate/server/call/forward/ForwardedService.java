@@ -7,6 +7,7 @@ import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.ReplicaStatus;
 import io.quorate.server.base.peer.MemberStream;
+import io.quorate.server.base.rpc.Attachment;
 import io.quorate.server.base.rpc.Errors;
 import io.quorate.server.base.rpc.MemoryHolder;
 import io.quorate.server.call.ApiMethod;
@@ -16,7 +17,7 @@ import io.quorate.server.call.Step;
 import io.quorate.server.keyspace.Keyspace;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,7 +99,7 @@ public final class ForwardedService {
 
   /// The unary calls that another replica might serve, and those of them that seemed stuck last
   /// time.
-  private final Set<Holder> returnable = new LinkedHashSet<>();
+  private final Map<Holder, Attachment> returnable = new LinkedHashMap<>();
 
   private Set<Holder> stuck = Set.of();
   private boolean hasDeclinedLongEnough;
@@ -144,16 +145,17 @@ public final class ForwardedService {
       end.finish(ReplicaResponse.Kind.DECLINED, Bytes.EMPTY);
     } else if (head.requiresLeader()
         && replica.isPresent()
-        && isLeaderless(replica.get(), method)) {
+        && isLeaderless(replica.get(), method, request.body().isResumed())) {
       end.finish(ReplicaResponse.Kind.LEADERLESS, Bytes.EMPTY);
     } else if (parts.clients().room() < roomForOthers(head.keyspace())
         || !end.memory().tryAdd(GrpcLimits.CALL_BYTES + encoded.length())) {
       end.finish(Errors.withoutEffect(Errors.ofRepeatable(Reason.OVERLOADED)));
     } else {
+      Attachment attachment = end.attach(request, caller.equals(self));
       if (!request.isLastResort() && method.handler() instanceof Handler.Unary<?, ?>) {
-        returnable.add(holder);
+        returnable.put(holder, attachment);
       }
-      return execute(method, request, client, inOrder, end);
+      return execute(method, request, client, inOrder, end, attachment);
     }
     return _ -> end.ended();
   }
@@ -163,11 +165,13 @@ public final class ForwardedService {
       ForwardedRequest request,
       Connection client,
       Executor inOrder,
-      ReplicaEnd end) {
+      ReplicaEnd end,
+      Attachment attachment) {
     return switch (method.handler()) {
       case Handler.Unary<?, ?> _ ->
-          ServedUnary.begin(parts, method, steps, request, client, inOrder, end);
-      case Handler.Streaming<?, ?> _ -> ServedStream.begin(parts, method, steps, request, end);
+          ServedUnary.begin(parts, method, steps, request, client, inOrder, end, attachment);
+      case Handler.Streaming<?, ?> _ ->
+          ServedStream.begin(parts, method, steps, request, end, attachment);
     };
   }
 
@@ -181,12 +185,10 @@ public final class ForwardedService {
   }
 
   /// The rule that the forwarding member has for its own replicas.
-  private boolean isLeaderless(Keyspace replica, ApiMethod<?, ?> method) {
-    return switch (method.handler()) {
-      case Handler.Unary<?, ?> _ -> replica.status().engine().leader().isEmpty();
-      case Handler.Streaming<?, ?> _ ->
-          replica.withoutLeaderFor().compareTo(parts.withoutLeaderMax()) >= 0;
-    };
+  private boolean isLeaderless(Keyspace replica, ApiMethod<?, ?> method, boolean isResumed) {
+    return method.handler() instanceof Handler.Unary<?, ?> && !isResumed
+        ? replica.status().engine().leader().isEmpty()
+        : replica.withoutLeaderFor().compareTo(parts.withoutLeaderMax()) >= 0;
   }
 
   /// The keyspace with most calls is refused first, when a quarter of the account is left.
@@ -222,7 +224,9 @@ public final class ForwardedService {
   ///
   /// @param isStuck gets the name of a keyspace
   void returnCalls(Predicate<String> isStuck) {
-    List<Holder> found = returnable.stream().filter(call -> isStuck.test(call.keyspace)).toList();
+    returnable.values().removeIf(Attachment::isEstablished); // these keep their place in a queue
+    List<Holder> found =
+        returnable.keySet().stream().filter(call -> isStuck.test(call.keyspace)).toList();
     found.stream().filter(stuck::contains).forEach(call -> call.stream.cancel());
     stuck = Set.copyOf(found);
   }

@@ -1,6 +1,8 @@
 package io.quorate.server.call.forward;
 
 import io.grpc.Status;
+import io.quorate.runtime.version.ClusterVersion;
+import io.quorate.runtime.version.Format;
 import io.quorate.server.base.metrics.MetricSource;
 import io.quorate.server.base.rpc.Errors;
 import io.quorate.server.base.rpc.PartEncoder;
@@ -26,8 +28,11 @@ public final class Forwarder {
   /// How long a slow replica is tried last.
   private static final int SLOW_PERIODS = 20;
 
+  private static final int MESSAGES_WITH_CHECKPOINTS = 16;
+
   private final ForwardingParts parts;
   private final KeyspaceRoutes routes;
+  private final DetachedCalls detached;
   private final LongAdder forwarded = new LongAdder();
   private volatile boolean isStopped;
 
@@ -40,25 +45,43 @@ public final class Forwarder {
   public Forwarder(ForwardingParts parts) {
     this.parts = parts;
     this.routes = parts.routes();
+    this.detached = new DetachedCalls(parts);
   }
 
-  /// A [io.quorate.server.call.Step].
+  /// Whether all members resume the lasting calls of others at this cluster version.
+  public static boolean canResumeAt(ClusterVersion version) {
+    return Format.PEER_MESSAGES.newestAt(version) >= MESSAGES_WITH_CHECKPOINTS;
+  }
+
+  /// A [io.quorate.server.call.Step]. A [LastingCall] passes it again for each of its attachments.
   public void route(Call<?, ?> call) {
     if (!call.method().has(Handler.Trait.AT_REPLICA)) {
       call.proceed();
       return;
     }
     switch (call) {
+      case UnaryCall<?, ?> unary
+          when unary.work().effect() == Effect.WAIT && !call.attachment().isLasting() ->
+          new LastingWait<>(parts, detached, unary).attach();
+      case StreamCall<?, ?> stream when !call.attachment().isLasting() -> beginStream(stream);
       case UnaryCall<?, ?> unary -> routeUnary(unary);
       case StreamCall<?, ?> stream -> routeStream(stream);
     }
+  }
+
+  private <Q, A> void beginStream(StreamCall<Q, A> call) {
+    call.newPosition()
+        .ifPresentOrElse(
+            position -> new LastingStream<>(parts, detached, call, position).begin(),
+            () -> routeStream(call));
   }
 
   /// This member tries a call itself although it may have no replica, or lose it meanwhile.
   private void routeUnary(UnaryCall<?, ?> call) {
     if (routes.hasFitterReplica(call.keyspace()) && suitsAnyReplica(call)) {
       forward(call, false);
-    } else if (routes.isEverywhere(call.keyspace())) {
+    } else if (routes.isEverywhere(call.keyspace())
+        || (call.attachment().isLasting() && routes.isLocal(call.keyspace()))) {
       call.proceed();
     } else if (routes.isLocal(call.keyspace())) {
       call.ifReplicaIsGone(error -> forward(call, !Errors.isWithoutEffect(error)));
@@ -94,7 +117,7 @@ public final class Forwarder {
     call.onAbandon(() -> parts.calls().execute(() -> forwarded.fail(Status.CANCELLED)));
   }
 
-  /// A stream cannot change its replica, so its route must be known before it begins.
+  /// The route of a stream must be known before its first request is passed on.
   private void routeStream(StreamCall<?, ?> call) {
     if (routes.isUnlisted(call.keyspace())) {
       parts
@@ -145,16 +168,22 @@ public final class Forwarder {
   }
 
   public MetricSource metrics() {
-    return text ->
-        text.counter(
-            "quorate_forwarded_calls_total",
-            forwarded.sum(),
-            "Calls that this member has passed to a replica of their keyspace.");
+    return text -> {
+      text.counter(
+          "quorate_forwarded_calls_total",
+          forwarded.sum(),
+          "Calls that this member has passed to a replica of their keyspace.");
+      text.counter(
+          "quorate_resumed_calls_total",
+          detached.resumptions(),
+          "Attempts to continue a stream, or a wait for a lock, after the loss of its replica.");
+    };
   }
 
   /// Refuses new calls, and ends those that would not end by themselves.
   public void stop() {
     isStopped = true;
+    detached.stop();
     parts.calls().execute(() -> List.copyOf(lasting).forEach(call -> call.fail(Errors.STOPPED)));
   }
 }

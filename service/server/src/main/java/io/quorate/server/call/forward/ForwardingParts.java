@@ -18,6 +18,7 @@ import java.util.function.LongSupplier;
 /// @param lagMax a replica that is further behind takes calls only if no other does
 /// @param withoutLeaderMax after this time without a leader, streams that require one are refused
 /// @param canCheckRights false while calls would wait for a leader of the cluster state
+/// @param canResume whether all members take calls with a checkpoint
 /// @param clients the account for the memory of calls
 public record ForwardingParts(
     MemberCalls calls,
@@ -30,6 +31,7 @@ public record ForwardingParts(
     Duration withoutLeaderMax,
     Identities identities,
     BooleanSupplier canCheckRights,
+    BooleanSupplier canResume,
     WorkerThreads workers,
     Account clients) {
   /// Parses and authorises the messages that arrive on the node's thread, which all keyspaces

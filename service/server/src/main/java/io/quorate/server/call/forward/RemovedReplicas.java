@@ -9,7 +9,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /// Ends the streams of replicas that were removed from their groups. Such a replica gets no more
-/// entries, so its watches would fall silent and its keep-alives would wait.
+/// entries, so its watches would fall silent and its keep-alives would wait. The members of their
+/// clients resume them; see [LastingCall].
 ///
 /// Owned by the node's thread.
 public final class RemovedReplicas implements KeyspaceDuty {

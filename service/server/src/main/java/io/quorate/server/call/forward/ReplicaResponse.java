@@ -26,7 +26,9 @@ record ReplicaResponse(Kind kind, NodeId leader, Bytes metadata, Bytes content) 
     PART,
     LAST_PART,
     /// Ends the call.
-    STATUS
+    STATUS,
+    /// A [io.quorate.server.base.rpc.Checkpoint], only for a request that has one.
+    CHECKPOINT
   }
 
   @SuppressWarnings("EnumOrdinal") // the enum says that its order is a part of the format

@@ -7,6 +7,7 @@ import io.quorate.grpc.RefusedRequestException;
 import io.quorate.runtime.Outcome;
 import io.quorate.server.base.peer.MemberStream;
 import io.quorate.server.base.rpc.Answers;
+import io.quorate.server.base.rpc.Attachment;
 import io.quorate.server.base.rpc.DeferredRequests;
 import io.quorate.server.base.rpc.ReplyTask;
 import io.quorate.server.base.rpc.Requests;
@@ -51,14 +52,16 @@ final class ServedStream<Q, A> implements Answers<A>, MemberStream.Listener {
       ApiMethod<Q, A> method,
       List<Step> steps,
       ForwardedRequest request,
-      ReplicaEnd end) {
+      ReplicaEnd end,
+      Attachment attachment) {
     ServedStream<Q, A> call = new ServedStream<>(parts, method, end);
     end.send(ReplicaResponse.Kind.ACCEPTED, Bytes.EMPTY);
     call.execute(() -> {
       request.noteUse();
       StreamCall<Q, A> begun = new StreamCall<>(method, request.head(), call);
       call.service = begun.requests();
-      begun.begin(steps);
+      end.memory().add(-request.body().message().length()); // the handler charges what it restores
+      begun.begin(steps, attachment);
     });
     return call;
   }

@@ -6,6 +6,7 @@ import io.quorate.grpc.LongAnswer;
 import io.quorate.grpc.RefusedRequestException;
 import io.quorate.runtime.Outcome;
 import io.quorate.server.base.peer.MemberStream;
+import io.quorate.server.base.rpc.Attachment;
 import io.quorate.server.base.rpc.Errors;
 import io.quorate.server.base.rpc.JsonEncoder;
 import io.quorate.server.base.rpc.PartEncoder;
@@ -29,6 +30,7 @@ final class ServedUnary<A> implements Reply<A>, MemberStream.Listener {
   private final int shortBytesMax;
   private final Object client;
   private final ReplicaEnd end;
+  private final Attachment attachment;
   private final ServedRequest request;
   private final CompletableFuture<Void> abandoned = new CompletableFuture<>();
   private @Nullable LongAnswer longResponse;
@@ -40,7 +42,9 @@ final class ServedUnary<A> implements Reply<A>, MemberStream.Listener {
       ApiMethod<?, A> method,
       ForwardedRequest.Body body,
       Object client,
-      ReplicaEnd end) {
+      ReplicaEnd end,
+      Attachment attachment) {
+    this.attachment = attachment;
     this.nodeThread = parts.calls()::execute;
     this.request = new ServedRequest(parts, body.message().length());
     this.method = method;
@@ -57,15 +61,16 @@ final class ServedUnary<A> implements Reply<A>, MemberStream.Listener {
       ForwardedRequest request,
       Object client,
       Executor worker,
-      ReplicaEnd end) {
-    ServedUnary<A> call = new ServedUnary<>(parts, method, request.body(), client, end);
+      ReplicaEnd end,
+      Attachment attachment) {
+    ServedUnary<A> call = new ServedUnary<>(parts, method, request.body(), client, end, attachment);
     Bytes message = request.body().message();
     Runnable execution =
         () -> {
           request.noteUse();
           try {
             Q parsed = call.request.parse(method, message);
-            new UnaryCall<>(method, request.head(), parsed, call).begin(steps);
+            new UnaryCall<>(method, request.head(), parsed, call).begin(steps, attachment);
           } catch (RefusedRequestException e) {
             call.fail(Errors.withoutEffect(e.status()));
           }
@@ -169,6 +174,9 @@ final class ServedUnary<A> implements Reply<A>, MemberStream.Listener {
     end.ended();
     request.callEnded();
     continueLongResponse();
+    if (outcome instanceof Outcome.Unknown(var doubt) && doubt == Outcome.Doubt.TIMED_OUT) {
+      attachment.noteFailure(Errors.of(doubt)); // perhaps only the link has failed
+    }
     if (!(outcome instanceof Outcome.Done<Bytes>)) {
       abandoned.complete(null);
     }

@@ -6,6 +6,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.server.base.peer.MemberStream;
 import io.quorate.server.base.rpc.Answers;
+import io.quorate.server.base.rpc.Attachment;
 import io.quorate.server.base.rpc.Errors;
 import io.quorate.server.base.rpc.OpenCall;
 import io.quorate.server.base.rpc.Requests;
@@ -44,7 +45,8 @@ final class StreamRelay<Q, A> implements Requests<Q>, ForwardedCall.Client {
         new ForwardedCall(
             parts,
             client.head(),
-            ForwardedRequest.Body.ofStream(method.getFullMethodName()),
+            ForwardedRequest.Body.ofStream(method.getFullMethodName())
+                .withMessage(client.attachment().takePosition()),
             this,
             false);
   }
@@ -105,6 +107,11 @@ final class StreamRelay<Q, A> implements Requests<Q>, ForwardedCall.Client {
   @Override
   public boolean isLasting() {
     return true;
+  }
+
+  @Override
+  public Attachment attachment() {
+    return client.attachment();
   }
 
   @Override

@@ -18,7 +18,8 @@ import java.util.Queue;
 ///
 /// Owned by the node's thread.
 public final class StuckCalls {
-  /// Some clients do not resume a stream, so the leader gets time to move away from a broken link.
+  /// A stream that has left does not return, so the leader gets time to move away from a broken
+  /// link.
   private static final int STREAM_PERIODS = 8;
 
   private record Mark(long time, long tasks) {}

@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.quorate.bytes.Bytes;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.server.base.peer.MemberStream;
+import io.quorate.server.base.rpc.Attachment;
 import io.quorate.server.call.Effect;
 import io.quorate.server.call.Repeat;
 import io.quorate.server.call.UnaryCall;
@@ -31,6 +32,11 @@ final class UnaryRelay<A> implements ForwardedCall.Client {
   @Override
   public boolean isLasting() {
     return reply.work().effect() == Effect.WAIT;
+  }
+
+  @Override
+  public Attachment attachment() {
+    return reply.attachment();
   }
 
   @Override

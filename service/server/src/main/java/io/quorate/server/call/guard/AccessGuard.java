@@ -35,6 +35,7 @@ import io.quorate.server.keyspace.Keyspaces;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -78,14 +79,37 @@ public final class AccessGuard {
     if (users.isUnused()) {
       call.proceed();
     } else {
-      StreamAccess none = new StreamAccess(call::fail);
+      StreamAccess none = new StreamAccess(call::fail, call.attachment());
       new Check<>(call, call.request(), call.work(), none, call, call::proceed).begin();
     }
   }
 
   private <Q> void checkEach(StreamCall<Q, ?> call) {
     call.filter(target -> new GuardedRequests<>(call, target, this));
-    call.proceed();
+    call.attachment()
+        .start()
+        .unconfirmedUsers()
+        .ifPresentOrElse(version -> confirmUsers(call, version), call::proceed);
+  }
+
+  /// The former replica may have been lost before it learned that its users were outdated.
+  private void confirmUsers(StreamCall<?, ?> call, long version) {
+    users.refresh(outcome ->
+        call.continueRead(
+            outcome,
+            latest -> {
+              if (versionOf(latest.state()) == version) {
+                call.attachment().noteUnconfirmedUsers(OptionalLong.empty());
+                call.answerBy(threads, call::proceed);
+              } else {
+                call.fail(StreamAccess.USERS_CHANGED);
+              }
+            }));
+  }
+
+  /// As in etcd, enabling the users does not raise their revision.
+  private static long versionOf(AuthState state) {
+    return 2 * state.revision() + (state.enabled() ? 1 : 0);
   }
 
   /// Executes a request of a stream, or refuses it.
@@ -215,6 +239,7 @@ public final class AccessGuard {
       Authorization known = users.latest();
       if (work.effect() == Effect.FOLLOW) {
         users.endUnlessConfirmed(known.state(), stream.end());
+        call.attachment().noteUnconfirmedUsers(OptionalLong.of(versionOf(known.state())));
       }
       return tryWith(known);
     }
@@ -264,7 +289,13 @@ public final class AccessGuard {
           && stream.caller().filter(Caller.NOBODY::equals).isPresent();
     }
 
+    /// A resumed call repeats a request whose token was valid, and may have expired since. Only a
+    /// new watcher needs a valid one again.
     private Optional<Caller> caller(AuthState state) {
+      Optional<String> earlier = call.attachment().start().user().filter(user -> !user.isEmpty());
+      if (earlier.isPresent() && work.effect() != Effect.FOLLOW) {
+        return Optional.of(new Caller(earlier.get(), state.revision()));
+      }
       return needed instanceof Access.Renewal
           ? stream.caller().or(() -> identity.renewer(state))
           : identity.caller(state);

@@ -24,7 +24,7 @@ final class GuardedRequests<Q> implements Requests<Q> {
     this.call = call;
     this.target = target;
     this.guard = guard;
-    this.access = new StreamAccess(target::fail);
+    this.access = new StreamAccess(target::fail, call.attachment());
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.quorate.server.call.admission.Admission;
 import io.quorate.server.call.audit.AuditLog;
 import io.quorate.server.call.auth.AuthStore;
 import io.quorate.server.call.auth.Identities;
+import io.quorate.server.call.forward.Forwarder;
 import io.quorate.server.call.forward.ForwardingParts;
 import io.quorate.server.call.forward.KeyspaceRoutes;
 import io.quorate.server.call.forward.RemovedReplicas;
@@ -51,6 +52,7 @@ public final class CallArea implements MetricSource {
   private final OpenStreams streams = new OpenStreams();
   private final KeyspaceSet leaderless = new KeyspaceSet(each -> !knowsLeader(each));
   private Catalogue seenCatalogue = Catalogue.INITIAL;
+  private long nextLeaderCheckAt;
 
   /// @param isNewCluster whether this server has founded a cluster that has done nothing yet
   /// @param logWriters threads that a stalled audit log may block
@@ -116,6 +118,7 @@ public final class CallArea implements MetricSource {
         });
     users.maintain();
     audit.maintain();
+    endStreamsWithoutLeader();
   }
 
   public ForwardingParts forwarding(
@@ -131,6 +134,7 @@ public final class CallArea implements MetricSource {
         server.withoutLeaderMax(),
         identities,
         () -> users.isUnused() || users.hasLeader(),
+        () -> Forwarder.canResumeAt(server.node().clusterVersion()),
         workers,
         server.accounts().of(Share.CLIENTS));
   }
@@ -164,9 +168,10 @@ public final class CallArea implements MetricSource {
   }
 
   /// Ends the streams whose clients require a leader, if their keyspace has had none for a while.
-  /// Called on the node's thread.
-  public void endStreamsWithoutLeader() {
-    if (!leaderless.members().isEmpty()) {
+  private void endStreamsWithoutLeader() {
+    long now = server.node().now();
+    if (now >= nextLeaderCheckAt && !leaderless.members().isEmpty()) {
+      nextLeaderCheckAt = now + server.electionTimeout().toNanos();
       streams.loseLeader(this::hasBeenWithoutLeader);
     }
   }

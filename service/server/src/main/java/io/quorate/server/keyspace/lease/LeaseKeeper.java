@@ -28,7 +28,8 @@ import java.util.function.LongSupplier;
 ///
 /// After a change of the members the leader sends all renewals again. A new leader relies only on
 /// members that have received these, because a quorum of the present members may share none with a
-/// quorum of earlier ones.
+/// quorum of earlier ones. But a leader that leaves office alive hands all its renewals over
+/// ([LeaseHandover]), so a move of the keyspace resets no lease.
 ///
 /// A member stores renewals only from the leader that it follows in the log. So a leader that was
 /// deposed without noticing it, for example because its process was paused, cannot renew a lease.
@@ -41,8 +42,8 @@ import java.util.function.LongSupplier;
 ///
 /// *Late, never early.* A lease lives up to a second longer after a change of the leader. It lives
 /// as long as if it were renewed then if nobody can tell when it was: if a quorum was restarted, if
-/// the members changed a moment before (as when the leader itself was removed), or if the lease was
-/// granted a moment before.
+/// the leader failed a moment after a change of the members, or if the lease was granted a moment
+/// before.
 ///
 /// All methods are called on the node's thread.
 public final class LeaseKeeper {
@@ -185,9 +186,8 @@ public final class LeaseKeeper {
 
   /// To be called at the [#nextTick], and after the replica has changed.
   public void tick() {
+    leaveOfficeIfDeposed();
     report();
-    leader = leader();
-    takeover = takeover.filter(LeaseTakeover::isUnderWay);
     if (takeover.filter(LeaseTakeover::isDone).isPresent()) {
       leader = takeover.map(done -> new LeaseLeader(replica, renewals, done.number(), nanoTime));
       takeover = Optional.empty();
@@ -218,6 +218,7 @@ public final class LeaseKeeper {
   private void receive(NodeId from, LeaseNotice message) {
     switch (message) {
       case LeaseNotice.Collect(var number) -> {
+        leaveOfficeIfDeposed();
         collector = Optional.of(new Collector(from, number));
         report();
       }
@@ -225,6 +226,7 @@ public final class LeaseKeeper {
         takeover.filter(LeaseTakeover::isUnderWay).ifPresent(mine -> mine.receive(from, known));
         tick(); // the takeover may be done
       }
+      case LeaseNotice.Handover(var table) -> renewals.handover().receive(table);
       case LeaseNotice.Renewed renewal -> {
         renewals.store(from, renewal);
         boolean isFromLeader = replica.status().leader().filter(from::equals).isPresent();
@@ -244,6 +246,18 @@ public final class LeaseKeeper {
                           replica.tell(
                               from, new LeaseNotice.Answer(question.number(), leases).encode())));
       case LeaseNotice.Answer(var number, var leases) -> answered(number, leases);
+    }
+  }
+
+  /// Hands the renewals over if this member has ceased to lead.
+  public void leaveOfficeIfDeposed() {
+    if (leader.isPresent() && !leader.get().isInOffice()) {
+      leader.get().handOver();
+      leader = Optional.empty();
+    }
+    if (takeover.isPresent() && !takeover.get().isUnderWay()) {
+      takeover.get().abandon();
+      takeover = Optional.empty();
     }
   }
 

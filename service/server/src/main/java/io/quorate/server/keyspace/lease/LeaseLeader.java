@@ -83,6 +83,13 @@ final class LeaseLeader {
     return status.leads() && status.epoch() == epoch && replica.store().leaseTakeover() == takeover;
   }
 
+  /// To be called when it has left office. It must not be used afterwards.
+  void handOver() {
+    if (replica.store().hasLeases()) {
+      renewals.handOver(takeover);
+    }
+  }
+
   /// When [#tick] has work. While there are leases, that is often enough to measure the time.
   long nextTick() {
     long millis = expiry.millisToNextEnd();

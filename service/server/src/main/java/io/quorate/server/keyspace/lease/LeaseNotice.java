@@ -15,6 +15,7 @@ import java.util.Optional;
 /// notice    = 0 (8 bytes), kind, body
 /// collect   = takeover
 /// known     = takeover, forgetful, time, takeover of that, part, parts, renewals
+/// handover  = known
 /// renewed   = takeover, round, time, whole, part, parts, renewals, epoch, committed
 /// stored    = takeover, round, forgetful
 /// question  = number, renews, count, leases
@@ -44,6 +45,11 @@ sealed interface LeaseNotice {
       int parts,
       Map<Long, Long> renewals)
       implements LeaseNotice {}
+
+  /// All renewals of a leader that renews nothing any more.
+  ///
+  /// @param table names the takeover of that leader
+  record Handover(Known table) implements LeaseNotice {}
 
   /// The leader has renewed leases.
   ///
@@ -82,17 +88,15 @@ sealed interface LeaseNotice {
   int STORED = 4;
   int QUESTION = 5;
   int ANSWER = 6;
+  int HANDOVER = 7;
 
   default Bytes encode() {
     Encoder out = new Encoder();
     out.u64(0);
     switch (this) {
       case Collect(var takeover) -> out.u8(COLLECT).varint(takeover);
-      case Known known -> {
-        out.u8(KNOWN).varint(known.takeover).flag(known.forgetful).varint(known.time);
-        out.varint(known.timeTakeover);
-        write(known.part, known.parts, known.renewals, out);
-      }
+      case Known known -> write(known, out.u8(KNOWN));
+      case Handover(var table) -> write(table, out.u8(HANDOVER));
       case Renewed renewed -> {
         out.u8(RENEWED).varint(renewed.takeover).varint(renewed.round).varint(renewed.time);
         out.flag(renewed.whole);
@@ -113,6 +117,11 @@ sealed interface LeaseNotice {
     return out.toBytes();
   }
 
+  private static void write(Known known, Encoder out) {
+    out.varint(known.takeover).flag(known.forgetful).varint(known.time).varint(known.timeTakeover);
+    write(known.part, known.parts, known.renewals, out);
+  }
+
   private static void write(int part, int parts, Map<Long, Long> renewals, Encoder out) {
     out.varint(part).varint(parts).varint(renewals.size());
     renewals.forEach((lease, time) -> out.varint(lease).varint(time));
@@ -125,16 +134,8 @@ sealed interface LeaseNotice {
       in.u64();
       return switch (in.u8()) {
         case COLLECT -> Optional.of(new Collect(in.varint()));
-        case KNOWN ->
-            Optional.of(
-                new Known(
-                    in.varint(),
-                    in.flag(),
-                    in.varint(),
-                    in.varint(),
-                    in.varintCount(),
-                    in.varintCount(),
-                    readRenewals(in)));
+        case KNOWN -> Optional.of(readKnown(in));
+        case HANDOVER -> Optional.of(new Handover(readKnown(in)));
         case RENEWED -> Optional.of(readRenewed(in));
         case STORED -> Optional.of(new Stored(in.varint(), in.varint(), in.flag()));
         case QUESTION -> Optional.of(readQuestion(in));
@@ -144,6 +145,17 @@ sealed interface LeaseNotice {
     } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
+  }
+
+  private static Known readKnown(Decoder<IllegalArgumentException> in) {
+    return new Known(
+        in.varint(),
+        in.flag(),
+        in.varint(),
+        in.varint(),
+        in.varintCount(),
+        in.varintCount(),
+        readRenewals(in));
   }
 
   private static Renewed readRenewed(Decoder<IllegalArgumentException> in) {

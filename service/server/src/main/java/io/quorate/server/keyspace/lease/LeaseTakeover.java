@@ -8,6 +8,7 @@ import io.quorate.protocol.NodeId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -55,6 +56,10 @@ final class LeaseTakeover {
         result -> {
           if (result.orElse(null) instanceof KvResponse.TakeOverLeases(_, var executed)) {
             number = executed;
+            if (hasFailed) {
+              abandon();
+              return;
+            }
             executedAt = nanoTime.getAsLong();
             repetition = new Repetition(executedAt, 1);
             answered(start.self(), renewals.isForgetful());
@@ -86,6 +91,14 @@ final class LeaseTakeover {
         && (number == 0 || number == replica.store().leaseTakeover());
   }
 
+  /// Gives up, because it is no longer under way. Its command may still be executed.
+  void abandon() {
+    hasFailed = true;
+    if (number != 0) {
+      renewals.handover().passOn(number);
+    }
+  }
+
   private void ask() {
     replica.tell(new LeaseNotice.Collect(number).encode());
   }
@@ -96,6 +109,12 @@ final class LeaseTakeover {
   boolean isDone() {
     if (number == 0) {
       return false;
+    }
+    List<LeaseNotice.Known> handedOver = renewals.handover().renewalsBefore(number);
+    if (!handedOver.isEmpty()) {
+      handedOver.forEach(renewals::learn);
+      renewals.lead(number, true);
+      return true;
     }
     long now = nanoTime.getAsLong();
     Configuration members = start.configuration();

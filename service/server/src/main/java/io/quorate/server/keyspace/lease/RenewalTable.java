@@ -21,6 +21,7 @@ final class RenewalTable {
   private static final long NEVER = LeaseNotice.UNKNOWN;
 
   private final LeaseReplica replica;
+  private final LeaseHandover handover;
 
   /// When each lease was renewed last, in the group's time, by the number of the lease.
   private final Map<Long, Long> renewed = new HashMap<>();
@@ -52,6 +53,7 @@ final class RenewalTable {
 
   RenewalTable(LeaseReplica replica) {
     this.replica = replica;
+    this.handover = new LeaseHandover(replica);
   }
 
   // ---- for all members
@@ -68,6 +70,7 @@ final class RenewalTable {
     if (!isFromLeader || !follow(renewal.takeover()) || renewal.round() < round) {
       return;
     }
+    handover.discardBefore(renewal.takeover());
     if (renewal.round() > round) {
       round = renewal.round();
       parts.clear();
@@ -125,6 +128,10 @@ final class RenewalTable {
 
   // ---- for a new leader
 
+  LeaseHandover handover() {
+    return handover;
+  }
+
   /// Adds what another member knows.
   void learn(LeaseNotice.Known known) {
     adjustTime(known.time(), known.timeTakeover());
@@ -139,6 +146,7 @@ final class RenewalTable {
     if (!isKnown) {
       renewed.clear();
     }
+    handover.discardBefore(number);
     unsent.clear();
     renewed.replaceAll((_, at) -> Math.min(at, time)); // none of the later ones was answered
     takeover = number;
@@ -182,6 +190,17 @@ final class RenewalTable {
     List<Map<Long, Long>> parts = divided(all ? renewed : unsent);
     unsent = new HashMap<>();
     return parts;
+  }
+
+  /// Tells all members everything, when the leader with this takeover has left office.
+  void handOver(long number) {
+    List<Map<Long, Long>> tables = divided(renewed);
+    for (int part = 0; part < tables.size(); part++) {
+      var table =
+          new LeaseNotice.Known(
+              number, false, time, timeTakeover, part, tables.size(), tables.get(part));
+      handover.send(table);
+    }
   }
 
   // ---- helpers

@@ -56,7 +56,7 @@ public final class ChangeFeed {
 
   /// Ends all watchers, because the keyspace was dropped, and frees the memory of its changes.
   public void end() {
-    end("quorate: the keyspace was dropped");
+    end(String.valueOf(Errors.DROPPED.getDescription()));
   }
 
   /// As [#end()]. Watchers are told the reason of the first call.

@@ -160,9 +160,12 @@ public final class WatchDispatcher<E> {
     isMore |= watchers.resumeInterrupted(feed.latest());
     String reason = feed.isEnded() ? feed.endReason() : stopReason;
     if (reason != null) {
+      watchers.reportPositions();
       endAll(reason);
     } else if (watchers.isEmpty()) {
       pause();
+    } else {
+      watchers.reportPositionsIfDue(feed.latest().compactRevision());
     }
     return isMore;
   }

@@ -108,8 +108,11 @@ final class ElectionService {
             _ -> Repeat.ALWAYS,
             Audit.never(),
             List.of("election/observe"),
-            Handler.streamAtReplica(call ->
-                selector.currentStream(call, keyspace -> service.new Observer(keyspace, call)))));
+            Handler.lastingStream(
+                ObserverPosition::new,
+                call ->
+                    selector.currentStream(
+                        call, keyspace -> service.new Observer(keyspace, call)))));
   }
 
   private void campaign(Keyspace keyspace, CampaignRequest request, Reply<CampaignResponse> reply) {
@@ -237,6 +240,7 @@ final class ElectionService {
       if (hasEnded) {
         return;
       }
+      client.attachment().establish(keyspace.entry().group());
       found
           .key()
           .filter(kv -> kv.modRevision() != reported)

@@ -132,7 +132,8 @@ final class LeaseService {
             _ -> Repeat.ALWAYS,
             Audit.never(),
             List.of("lease/keepalive"),
-            Handler.streamAtReplica(
+            Handler.lastingStream(
+                RenewalPosition::new,
                 call -> selector.currentStream(call, keyspace -> new Renewals(keyspace, call)))));
   }
 
@@ -339,6 +340,7 @@ final class LeaseService {
 
     private void send(long lease, long ttl) {
       if (!hasEnded) {
+        client.attachment().establish(keyspace.entry().group());
         client.send(
             LeaseKeepAliveResponse.newBuilder()
                 .setHeader(keyspace.header(keyspace.changes().revision()))

@@ -50,6 +50,10 @@ final class LockQueue {
   /// After a failed attempt to leave the queue.
   private static final Backoff LEAVE_BACKOFF = Backoff.constant(Duration.ofSeconds(1));
 
+  /// How long the key of a call stays for the next replica, which writes it when it resumes the
+  /// call.
+  private static final Duration RESUMPTION_MAX = Duration.ofSeconds(10);
+
   /// A queue up to this length is searched on the node's thread.
   private static final int SHORT_LENGTH_MAX = 64;
 
@@ -84,6 +88,10 @@ final class LockQueue {
   /// If the call ends without the first place, because the client gives up or the server stops, the
   /// client leaves the queue, unless it has called again meanwhile. See [Turn].
   void enter(Bytes name, long lease, Bytes value, OpenCall reply, Consumer<Place> done) {
+    if (lease == 0 && reply.attachment().isResumed()) {
+      enter(name, reply.attachment().start().lease(), value, reply, done);
+      return;
+    }
     if (lease == 0) {
       long granted = LeaseService.newId(scheduler);
       LeaseService.grant(
@@ -109,12 +117,17 @@ final class LockQueue {
             Place place = new Place(name, key, response.revision(), lease, response.revision());
             boolean isAlone = ((KvResponse.Range) response.responses().get(1)).count() == 1;
             new Turn(place, reply, done).begin(isAlone);
-          } else if (reply.isAbandoned()) {
+          } else if (leavesKeyAlone(reply)) {
             reply.drop();
           } else {
             takeOver(name, found(response, 0), value, reply, done);
           }
         });
+  }
+
+  /// A resumed call that is abandoned still takes its key over, since nobody else deletes it.
+  private static boolean leavesKeyAlone(OpenCall call) {
+    return call.attachment().isBroken() || (call.isAbandoned() && !call.attachment().isResumed());
   }
 
   /// Continues in the place of an earlier call.
@@ -202,6 +215,7 @@ final class LockQueue {
       if (isFirst) {
         acquire(place.revision);
       } else {
+        client.attachment().establish(keyspace.entry().group(), place.lease);
         await();
       }
     }
@@ -304,7 +318,8 @@ final class LockQueue {
     }
 
     /// Deletes the key unless another call has written it, and then runs the action. The deletion
-    /// may be executed twice without harm.
+    /// may be executed twice without harm. It comes later if another replica is likely to resume
+    /// the call.
     private void leave(Runnable then) {
       if (!finish()) {
         return;
@@ -314,10 +329,15 @@ final class LockQueue {
       }
       Compare isUnchanged =
           new Compare(place.key, Relation.EQUAL, new Operand.ModRevision(place.revision));
-      delete(
+      Command.Txn deletion =
           new Command.Txn(
-              List.of(isUnchanged), List.of(new Command.DeleteRange(place.key)), List.of()),
-          then);
+              List.of(isUnchanged), List.of(new Command.DeleteRange(place.key)), List.of());
+      if (client.attachment().continuesElsewhere()) {
+        then.run();
+        scheduler.schedule(RESUMPTION_MAX, () -> delete(deletion, () -> {}));
+      } else {
+        delete(deletion, then);
+      }
     }
 
     /// Repeats a deletion that fails, for example without a leader. Otherwise all clients behind
@@ -343,6 +363,7 @@ final class LockQueue {
     /// call has written the key, which may stay in the queue.
     @Override
     public void fail(Status status) {
+      client.attachment().noteFailure(status);
       leave(() -> client.fail(status.withCause(null)));
     }
 

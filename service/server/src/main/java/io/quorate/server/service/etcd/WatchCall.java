@@ -12,6 +12,8 @@ import io.quorate.kv.watch.WatchStream;
 import io.quorate.kv.watch.Watchers;
 import io.quorate.server.base.metrics.CallCounts;
 import io.quorate.server.base.rpc.Answers;
+import io.quorate.server.base.rpc.Attachment;
+import io.quorate.server.base.rpc.DeferredRequests;
 import io.quorate.server.base.rpc.Errors;
 import io.quorate.server.base.rpc.RequestMapper;
 import io.quorate.server.base.rpc.Requests;
@@ -24,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One call of etcd's `Watch` method: a client with any number of watchers.
@@ -31,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// Everything except the methods of [Requests] runs in the keyspace's [WatchDispatcher].
 final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, WatchOutput<byte[]> {
   /// The id in answers that concern no watcher, or all of them.
-  private static final long NO_WATCHER = -1;
+  static final long NO_WATCHER = -1;
 
   private static final long NOT_COMPACTED = -1;
   private static final long NO_REVISION = -1;
@@ -86,6 +89,20 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
   /// The watchers whose client accepts divided revisions.
   private final Set<Long> fragmented = new HashSet<>();
 
+  /// The events that the client has received in fragments from the previous replica.
+  private long eventsToSkip;
+
+  /// Resumes the other watchers when the client has the last of these fragments.
+  private @Nullable Consumer<Watchers<byte[]>> afterFragments;
+
+  /// Whether some watchers of the previous replica are still missing here.
+  private boolean isResuming;
+
+  private long reportedPosition;
+
+  /// The watcher that is being added, unless its client knows it.
+  private @Nullable WatchRequest creating;
+
   /// @param fragmentBytesMax the size from which on messages are divided, if the client accepts it
   /// @param knownHistory of the changes that the client has received, or 0
   WatchCall(
@@ -103,6 +120,75 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
     this.client = client;
     this.fragmentBytesMax = fragmentBytesMax;
     this.knownHistory = knownHistory;
+  }
+
+  // ---- watchers of the previous replica
+
+  /// Returns the receiver of the requests. A resumed call first waits until this replica has all
+  /// that the previous one had, so that its client never sees a revision fall.
+  Requests<io.quorate.api.etcd.WatchRequest> begin() {
+    if (!client.attachment().isResumed()) {
+      return this;
+    }
+    DeferredRequests<io.quorate.api.etcd.WatchRequest> requests =
+        new DeferredRequests<>() {
+          @Override
+          public void ready() {
+            WatchCall.this.ready();
+          }
+
+          @Override
+          public void cancel() {
+            WatchCall.this.cancel();
+          }
+
+          @Override
+          public void fail(Status status) {
+            WatchCall.this.fail(status);
+          }
+        };
+    keyspace
+        .requests()
+        .now(
+            _ -> dispatcher.submit(watchers -> resume(watchers, () -> requests.passTo(this))),
+            this::fail);
+    return requests;
+  }
+
+  /// Nothing may come between two fragments, so their watcher continues alone at first.
+  private void resume(Watchers<byte[]> watchers, Runnable then) {
+    ResumedWatchers resumed = ResumedWatchers.decode(client.attachment().takePosition());
+    List<ResumedWatchers.Entry> all = resumed.watchers();
+    nextId = resumed.nextId();
+    eventsToSkip = resumed.receivedEvents();
+    isResuming = true;
+    int divided = eventsToSkip > 0 ? 1 : 0;
+    Consumer<Watchers<byte[]>> resumeOthers =
+        later -> {
+          restore(all.subList(divided, all.size()), later);
+          isResuming = false;
+          then.run();
+        };
+    if (divided == 0) {
+      resumeOthers.accept(watchers);
+    } else {
+      afterFragments = resumeOthers;
+      restore(all.subList(0, divided), watchers);
+    }
+  }
+
+  private void restore(List<ResumedWatchers.Entry> entries, Watchers<byte[]> watchers) {
+    if (!tryServe(watchers)) {
+      return;
+    }
+    for (ResumedWatchers.Entry each : entries) {
+      if (!tryHold(each.request())) {
+        ended(TOO_MANY);
+        close(watchers);
+        return;
+      }
+      add(each.id(), each.request(), watchers);
+    }
   }
 
   // ---- requests of the client
@@ -158,7 +244,7 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
   /// ends, so that the client tries another member.
   @Override
   public void refuse(io.quorate.api.etcd.WatchRequest request, Status reason, Runnable next) {
-    if (reason.getCode() == Status.Code.UNAVAILABLE) {
+    if (reason.getCode() == Status.Code.UNAVAILABLE || !request.hasCreateRequest()) {
       fail(reason);
       return;
     }
@@ -169,6 +255,7 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
       if (mustWait(request, watchers)) {
         deferred = () -> refuse(request, reason, next);
       } else {
+        client.attachment().establish(keyspace.entry().group());
         refuse(watchers, textInGo(reason));
         next.run();
       }
@@ -203,6 +290,9 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
   public void fail(Status status) {
     dispatcher.submit(watchers -> {
       if (!closed) {
+        if (stream != null) {
+          watchers.reportPosition(stream);
+        }
         sendBatch();
         close(watchers);
         client.fail(status);
@@ -240,9 +330,10 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
 
   private void execute(
       io.quorate.api.etcd.WatchRequest request, long compacted, Watchers<byte[]> watchers) {
-    counts.streams.add(stream == null ? 1 : 0);
-    WatchStream<byte[]> known = stream == null ? watchers.open(this) : stream;
-    stream = known;
+    if (!tryServe(watchers)) {
+      return;
+    }
+    WatchStream<byte[]> known = open(watchers);
     switch (request.getRequestUnionCase()) {
       case CREATE_REQUEST -> create(request.getCreateRequest(), compacted, watchers, known);
       case CANCEL_REQUEST -> watchers.cancel(known, request.getCancelRequest().getWatchId());
@@ -251,24 +342,85 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
     }
   }
 
+  /// The revision of a deleted replica means nothing. Its dispatcher ends the open streams.
+  private boolean tryServe(Watchers<byte[]> watchers) {
+    if (closed) {
+      return false;
+    }
+    var _ = open(watchers);
+    client.attachment().establish(keyspace.entry().group());
+    return !dispatcher.isEnded();
+  }
+
+  private WatchStream<byte[]> open(Watchers<byte[]> watchers) {
+    if (stream == null) {
+      counts.streams.increment();
+      stream = watchers.open(this);
+    }
+    return stream;
+  }
+
+  static WatchRequest watcherOf(WatchCreateRequest request) {
+    return new WatchRequest(
+        request.getKey().isEmpty() ? FIRST_KEY : RequestMapper.bytes(request.getKey()),
+        RequestMapper.bytes(request.getRangeEnd()),
+        request.getStartRevision(),
+        request.getPrevKv(),
+        !request.getFiltersList().contains(FilterType.NOPUT),
+        !request.getFiltersList().contains(FilterType.NODELETE),
+        request.getProgressNotify(),
+        request.getFragment());
+  }
+
+  /// A new watcher shares its keys with the stream's position.
+  private int bytesOf(WatchRequest request) {
+    int positionBytes = isResuming ? WatchPosition.bytesOf(request) : WatchPosition.ENTRY_BYTES;
+    boolean hasPositionHere = client.attachment().origin() == Attachment.Origin.THIS_MEMBER;
+    return WATCHER_BYTES
+        + request.key().length()
+        + request.rangeEnd().length()
+        + (hasPositionHere ? positionBytes : 0);
+  }
+
+  private boolean tryHold(WatchRequest request) {
+    int bytes = bytesOf(request);
+    boolean isHeld =
+        !keyspace.watcherShare().refuses(bytes)
+            && client.hold(bytes, keyspace.watcherShare().covers(bytes));
+    counts.refused.add(isHeld ? 0 : 1);
+    return isHeld;
+  }
+
+  private void add(long id, WatchRequest request, Watchers<byte[]> watchers) {
+    int bytes = bytesOf(request);
+    held.put(id, bytes);
+    keyspace.watcherShare().add(bytes);
+    counts.watchers.increment();
+    if (request.parts()) {
+      fragmented.add(id);
+    }
+    reportedPosition = 0;
+    creating = isResuming ? null : request;
+    watchers.create(open(watchers), id, request);
+    creating = null;
+  }
+
   private void create(
       WatchCreateRequest request,
       long compacted,
       Watchers<byte[]> watchers,
       WatchStream<byte[]> known) {
-    Bytes key = request.getKey().isEmpty() ? FIRST_KEY : RequestMapper.bytes(request.getKey());
-    Bytes end = RequestMapper.bytes(request.getRangeEnd());
+    WatchRequest wanted = watcherOf(request);
+    Bytes key = wanted.key();
+    Bytes end = wanted.rangeEnd();
     long id = request.getWatchId();
-    int bytes = WATCHER_BYTES + key.length() + end.length();
     if (request.getStartRevision() < 0) {
       refuse(watchers, "etcdserver: mvcc: required revision has been compacted");
     } else if (!end.isEmpty() && !end.equals(FIRST_KEY) && key.compareTo(end) >= 0) {
       refuse(watchers, "mvcc: watcher range is empty");
     } else if (id != 0 && watchers.has(known, id)) {
       refuse(watchers, "mvcc: duplicate watch ID provided on the WatchStream");
-    } else if (keyspace.watcherShare().refuses(bytes)
-        || !client.hold(bytes, keyspace.watcherShare().covers(bytes))) {
-      counts.refused.increment();
+    } else if (!tryHold(wanted)) {
       refuse(watchers, TOO_MANY);
     } else {
       if (id == 0) {
@@ -277,24 +429,10 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
         }
         id = nextId++;
       }
-      held.put(id, bytes);
-      keyspace.watcherShare().add(bytes);
-      counts.watchers.increment();
-      if (request.getFragment()) {
-        fragmented.add(id);
+      if (compacted != NOT_COMPACTED) {
+        sendMark(WatchMessage.STALE_MARK, 0);
       }
-      watchers.create(
-          known,
-          id,
-          new WatchRequest(
-              key,
-              end,
-              request.getStartRevision(),
-              request.getPrevKv(),
-              !request.getFiltersList().contains(FilterType.NOPUT),
-              !request.getFiltersList().contains(FilterType.NODELETE),
-              request.getProgressNotify(),
-              request.getFragment()));
+      add(id, wanted, watchers);
       if (compacted != NOT_COMPACTED) {
         watchers.endCompacted(known, id, compacted);
       }
@@ -316,7 +454,7 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
   }
 
   private void send(WatchResponse.Builder response) {
-    send(WatchMessage.of(response.build().toByteArray(), List.of()));
+    send(WatchMessage.of(response.build()));
   }
 
   private void send(WatchMessage message) {
@@ -344,14 +482,15 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
     batchHasProgress = false;
   }
 
-  /// Encodes a response without its events. The watchers of a call share the encoded header.
-  private byte[] head(long id, long revision, boolean isFragment) {
+  /// The watchers of a call share the encoded header.
+  private WatchMessage message(long id, long revision, List<byte[]> events, boolean isFragment) {
     if (revision != headerRevision) {
       header =
           WatchResponse.newBuilder().setHeader(keyspace.header(revision)).build().toByteArray();
       headerRevision = revision;
     }
-    return EventMessage.head(header, id, isFragment);
+    return WatchMessage.ofEvents(
+        EventMessage.head(header, id, isFragment), events, id, revision, isFragment);
   }
 
   /// Without memory, it waits once until the other clients have received what they were sent. If
@@ -372,21 +511,41 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
 
   @Override
   public void created(long id, long revision) {
-    send(response(id, revision).setCreated(true));
+    WatchRequest watcher = creating;
+    if (watcher != null) {
+      send(WatchMessage.of(response(id, revision).setCreated(true).build()).withWatcher(watcher));
+    }
   }
 
   @Override
   public void part(long id, long revision, List<byte[]> events) {
-    send(id, revision, events, true);
+    List<byte[]> missing = withoutReceived(events);
+    if (!missing.isEmpty()) {
+      send(id, revision, missing, true);
+    }
   }
 
   @Override
   public void events(long id, long revision, List<byte[]> events) {
-    send(id, revision, events, false);
-    executeDeferred();
+    List<byte[]> missing = withoutReceived(events);
+    if (eventsToSkip == 0) {
+      send(id, revision, missing, false);
+      executeDeferred();
+    }
+  }
+
+  private List<byte[]> withoutReceived(List<byte[]> events) {
+    int skipped = (int) Math.min(eventsToSkip, events.size());
+    eventsToSkip -= skipped;
+    return skipped == 0 ? events : events.subList(skipped, events.size());
   }
 
   private void executeDeferred() {
+    if (afterFragments != null) {
+      eventsToSkip = 0;
+      dispatcher.submit(afterFragments);
+      afterFragments = null;
+    }
     Runnable request = deferred;
     deferred = null;
     if (request != null) {
@@ -396,8 +555,7 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
 
   private void send(long id, long revision, List<byte[]> events, boolean isPart) {
     hasWaited = false;
-    byte[] head = head(id, revision, isPart);
-    WatchMessage whole = WatchMessage.of(head, events);
+    WatchMessage whole = message(id, revision, events, isPart);
     if (whole.length() > SMALL_BYTES && client.isMemoryExceeded()) {
       ended(NO_MEMORY); // nothing may follow the missing events
       return;
@@ -407,19 +565,18 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
       send(whole);
       return;
     }
-    byte[] partialHead = head(id, revision, true);
     List<byte[]> part = new ArrayList<>();
     int length = 0;
     for (byte[] event : events) {
       if (!part.isEmpty() && length + event.length > fragmentBytesMax) {
-        send(WatchMessage.of(partialHead, part));
+        send(message(id, revision, part, true));
         part = new ArrayList<>();
         length = 0;
       }
       part.add(event);
       length += event.length;
     }
-    send(WatchMessage.of(head, part));
+    send(message(id, revision, part, isPart));
   }
 
   /// As in etcd, the header has no revision.
@@ -466,6 +623,20 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
   @Override
   public void progress(long revision) {
     progress(NO_WATCHER, revision);
+  }
+
+  @Override
+  public void position(long revision) {
+    if (!isResuming && !held.isEmpty() && revision > reportedPosition) {
+      reportedPosition = revision;
+      sendMark(WatchMessage.POSITION_MARK, revision);
+    }
+  }
+
+  private void sendMark(long mark, long revision) {
+    if (client.attachment().isLasting()) {
+      send(response(NO_WATCHER, revision).setCompactRevision(mark));
+    }
   }
 
   @Override

@@ -26,6 +26,7 @@ import io.quorate.server.keyspace.watch.WatchDispatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -69,7 +70,11 @@ public final class WatchService {
         Audit.never(),
         List.of("watch"),
         new Handler.Streaming<>(
-            this::begin, WatchMessage::decoded, WatchMessage::length, Set.of(Trait.AT_REPLICA)));
+            this::begin,
+            WatchMessage::decoded,
+            WatchMessage::length,
+            Optional.of(WatchPosition::new),
+            Set.of(Trait.AT_REPLICA)));
   }
 
   public MetricSource metrics() {
@@ -153,13 +158,14 @@ public final class WatchService {
         client,
         keyspace ->
             new WatchCall(
-                keyspace,
-                dispatcher(keyspace),
-                client,
-                fragmentBytesMax,
-                knownHistory,
-                counts,
-                client.head()));
+                    keyspace,
+                    dispatcher(keyspace),
+                    client,
+                    fragmentBytesMax,
+                    knownHistory,
+                    counts,
+                    client.head())
+                .begin());
   }
 
   /// Tells quiet watchers that want it how far they are, and forgets dropped keyspaces. To be

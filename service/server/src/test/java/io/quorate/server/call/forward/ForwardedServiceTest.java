@@ -101,6 +101,7 @@ class ForwardedServiceTest {
             TIMEOUT,
             TestCalls.IDENTITIES,
             () -> true,
+            () -> true,
             WorkerThreads.of(workers),
             clients);
     var _ =
