@@ -10,15 +10,18 @@ import java.util.List;
 final class FileChecks {
   static final Duration PERIOD = Duration.ofDays(1);
 
-  /// Between two checks, and after a start.
-  static final Duration PAUSE_MIN = Duration.ofMinutes(1);
+  /// After a start, and while no replica has files.
+  static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
+
+  /// Between two checks. It allows 17,280 in a period.
+  private static final Duration PAUSE_MIN = Duration.ofSeconds(5);
 
   private final Replicas replicas;
 
   /// The last group that was checked.
   private long last;
 
-  private long dueAt = PAUSE_MIN.toNanos();
+  private long dueAt = FIRST_PAUSE.toNanos();
 
   FileChecks(Replicas replicas) {
     this.replicas = replicas;
@@ -38,7 +41,8 @@ final class FileChecks {
             last = replica.group();
             replica.checkFiles();
           });
-      long pause = withFiles.isEmpty() ? 0 : PERIOD.toNanos() / withFiles.size();
+      long pause =
+          withFiles.isEmpty() ? FIRST_PAUSE.toNanos() : PERIOD.toNanos() / withFiles.size();
       dueAt = now + Math.max(PAUSE_MIN.toNanos(), pause);
     }
     return dueAt;

@@ -8,8 +8,11 @@ import io.quorate.protocol.Timer;
 import io.quorate.runtime.group.Mailbox;
 import io.quorate.runtime.port.NodeContext;
 import java.util.Comparator;
-import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -30,14 +33,15 @@ import java.util.TreeSet;
 ///
 /// Owned by the node's thread.
 public final class ElectionTurns {
+  private static final Comparator<Turn> BY_EXPIRY =
+      Comparator.<Turn>comparingLong(turn -> turn.expiredAt).thenComparingLong(turn -> turn.rank);
+
   private final NodeId self;
   private final long timeoutNanos;
 
-  /// In the order of their expiry.
-  private final SortedSet<Turn> waiting =
-      new TreeSet<>(
-          Comparator.<Turn>comparingLong(turn -> turn.expiredAt)
-              .thenComparingLong(turn -> turn.rank));
+  /// By their members: if the first group of a queue has no room, a run skips all the others. No
+  /// queue is empty.
+  private final Map<Configuration, SortedSet<Turn>> waiting = new LinkedHashMap<>();
 
   private final Map<NodeId, RequestWindow<Turn>> windows = new TreeMap<>();
 
@@ -66,15 +70,23 @@ public final class ElectionTurns {
       return false;
     }
     hasChanged = false;
-    int waitingBefore = waiting.size();
-    for (Iterator<Turn> turns = waiting.iterator(); turns.hasNext(); ) {
-      Turn turn = turns.next();
+    Queue<SortedSet<Turn>> queues =
+        new PriorityQueue<>(
+            Comparator.comparing((SortedSet<Turn> queue) -> queue.first(), BY_EXPIRY));
+    queues.addAll(waiting.values());
+    boolean hasBegun = false;
+    while (!queues.isEmpty()) {
+      SortedSet<Turn> queue = queues.remove();
+      Turn turn = queue.first();
       if (!turn.mailbox.isOpen() || turn.tryBegin(now)) {
-        turn.isWaiting = false;
-        turns.remove();
+        turn.withdraw();
+        hasBegun = true;
+        if (!queue.isEmpty()) {
+          queues.add(queue);
+        }
       }
     }
-    return waiting.size() < waitingBefore;
+    return hasBegun;
   }
 
   /// When [#run] has something to do next, at the latest.
@@ -136,7 +148,7 @@ public final class ElectionTurns {
         hasGivenWay = false;
         expiredAt = now;
         members = engine.status().configuration();
-        waiting.add(this);
+        waiting.computeIfAbsent(members, _ -> new TreeSet<>(BY_EXPIRY)).add(this);
         hasChanged = true;
       }
     }
@@ -145,7 +157,11 @@ public final class ElectionTurns {
     void withdraw() {
       if (isWaiting) {
         isWaiting = false;
-        waiting.remove(this);
+        SortedSet<Turn> queue = Objects.requireNonNull(waiting.get(members));
+        queue.remove(this);
+        if (queue.isEmpty()) {
+          waiting.remove(members);
+        }
       }
     }
 

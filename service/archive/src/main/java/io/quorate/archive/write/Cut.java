@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
@@ -23,9 +24,10 @@ import java.util.stream.Collectors;
 /// decided before the round. So its other keyspaces had prepared it before the round, and if they
 /// have no locks, they have finished it. A round in which all keyspaces are settled is a cut.
 ///
-/// Without transactions, a cut takes one read of each keyspace. Keyspaces with transactions are
-/// first read until they are settled, while their new transactions wait. The read of the round lets
-/// these go on.
+/// Without transactions, a cut takes one read of each keyspace that has changed; the others are
+/// [confirmed][Positions#confirm] within the round. Keyspaces with transactions are first read
+/// until they are settled, while their new transactions wait. The read of the round lets these go
+/// on.
 final class Cut {
   private static final int ROUNDS_MAX = 3;
   private static final int HOLDING_READS_MAX = 12;
@@ -44,11 +46,6 @@ final class Cut {
       boolean isSettled,
       boolean isFirstRound) {}
 
-  /// Reads the position of one keyspace.
-  interface Source {
-    KeyspacePosition read(Entry keyspace, boolean holdsTransactions);
-  }
-
   private record Mark(long number, boolean isLocked) {}
 
   private record Answer(KeyspacePosition position, Instant time) {}
@@ -57,7 +54,7 @@ final class Cut {
   private record Round(Map<Long, KeyspacePosition> positions, Instant time, Set<Long> unsettled) {}
 
   private final Host host;
-  private final Source source;
+  private final Positions source;
   private final Problems problems;
   private final Duration spread;
   private final Duration answerLimit;
@@ -68,11 +65,14 @@ final class Cut {
   /// The groups that have had transactions during the last cut or before it.
   private Set<Long> busy = Set.of();
 
+  /// The groups that the last round has not had to read.
+  private Set<Long> resting = Set.of();
+
   private boolean hasReadSinceCut;
 
   /// @param spread the time over which the reads of a round may be spread
   /// @param answerLimit a keyspace that takes longer to answer is left out
-  Cut(Host host, Source source, Problems problems, Duration spread, Duration answerLimit) {
+  Cut(Host host, Positions source, Problems problems, Duration spread, Duration answerLimit) {
     this.host = host;
     this.source = source;
     this.problems = problems;
@@ -106,6 +106,7 @@ final class Cut {
       }
       answering = answering(answering, round);
       held.addAll(count == 1 ? round.unsettled : round.positions.keySet());
+      held.removeIf(group -> resting.contains(group) && !round.unsettled.contains(group));
     }
   }
 
@@ -141,20 +142,25 @@ final class Cut {
   private Round hold(List<Entry> keyspaces) throws IOException, InterruptedException {
     Map<Long, Answer> answers = new ConcurrentHashMap<>();
     Host.Work<Entry> ask = keyspace -> ask(keyspace, true, answers);
-    return read(keyspaces, ask, answers, HOLDING_READ_LIMIT);
+    return read(host.forEach(keyspaces, keyspaces.size(), ask), answers, HOLDING_READ_LIMIT);
   }
 
   /// Keyspaces whose transactions wait are read at once.
   private Round readAll(List<Entry> keyspaces, Set<Long> held)
       throws IOException, InterruptedException {
     Map<Long, Answer> answers = new ConcurrentHashMap<>();
-    Host.Work<Entry> atOnce = keyspace -> ask(keyspace, false, answers);
-    Host.Work<Entry> inTurn = host.paced(keyspaces.size(), spread, atOnce);
-    return read(
-        keyspaces,
-        keyspace -> (held.contains(keyspace.group()) ? atOnce : inTurn).run(keyspace),
-        answers,
-        spread.plus(answerLimit));
+    Host.Work<Entry> ask = keyspace -> ask(keyspace, false, answers);
+    List<Entry> urgent = keyspaces.stream().filter(each -> held.contains(each.group())).toList();
+    List<Entry> others = keyspaces.stream().filter(each -> !held.contains(each.group())).toList();
+    CompletableFuture<Void> atOnce = host.forEach(urgent, urgent.size(), ask);
+    Map<Long, KeyspacePosition> confirmed = source.confirm(others);
+    Instant confirmedAt = host.now();
+    confirmed.forEach((group, position) -> answers.put(group, new Answer(position, confirmedAt)));
+    resting = confirmed.keySet();
+    List<Entry> changed = others.stream().filter(each -> !resting.contains(each.group())).toList();
+    CompletableFuture<Void> inTurn =
+        host.forEach(changed, changed.size(), host.paced(changed.size(), spread, ask));
+    return read(CompletableFuture.allOf(atOnce, inTurn), answers, spread.plus(answerLimit));
   }
 
   private void ask(Entry keyspace, boolean holds, Map<Long, Answer> answers) {
@@ -165,11 +171,10 @@ final class Cut {
     }
   }
 
-  private Round read(
-      List<Entry> keyspaces, Host.Work<Entry> ask, Map<Long, Answer> answers, Duration limit)
+  private Round read(CompletableFuture<Void> reads, Map<Long, Answer> answers, Duration limit)
       throws IOException, InterruptedException {
     Instant time = host.now();
-    var _ = host.await(host.forEach(keyspaces, keyspaces.size(), ask), limit);
+    var _ = host.await(reads, limit);
     Map<Long, KeyspacePosition> positions = new HashMap<>();
     Set<Long> unsettled = new HashSet<>();
     for (Map.Entry<Long, Answer> each : Map.copyOf(answers).entrySet()) {

@@ -73,11 +73,11 @@ final class Members {
   }
 
   ClusterDescription describe() {
-    return ask(
-        CLUSTER,
-        client ->
-            client.call(
-                ArchivesGrpc.getDescribeMethod(), DescribeClusterRequest.getDefaultInstance()));
+    return describe(DescribeClusterRequest.getDefaultInstance());
+  }
+
+  ClusterDescription describe(DescribeClusterRequest request) {
+    return ask(CLUSTER, client -> client.call(ArchivesGrpc.getDescribeMethod(), request));
   }
 
   ClusterSettings settings() {

@@ -87,7 +87,12 @@ final class PointWriter {
     this.endedSpans = last.isPresent() ? readEndedSpans(last.get()) : List.of();
     this.problems = new Problems(host.log());
     this.cut =
-        new Cut(host, this::position, problems, options.interval().dividedBy(4), halfInterval());
+        new Cut(
+            host,
+            new Positions(members, timeline.id(), this::positionRequest),
+            problems,
+            options.interval().dividedBy(4),
+            halfInterval());
     this.bases = new Bases(host, members, problems);
     this.retention = new Retention(host, period);
     this.chains = new ChainCheck(host);
@@ -221,19 +226,18 @@ final class PointWriter {
         .toList();
   }
 
-  private KeyspacePosition position(Entry keyspace, boolean holdsTransactions) {
+  private ReadPositionRequest positionRequest(Entry keyspace) {
     ReadPositionRequest.Builder request =
         ReadPositionRequest.newBuilder()
             .setTimeline(timeline.id())
             .setGroup(keyspace.group())
             .setArchive(timeline.archive().store().location())
             .setArchivedRevision(keyspace.chain().map(Chain::revision).orElse(0L))
-            .setKeepMillis((int) Point.ageMax(options.interval()).toMillis())
-            .setHoldTransactions(holdsTransactions);
+            .setKeepMillis((int) Point.ageMax(options.interval()).toMillis());
     if (!keyspace.leases().equals(Entry.Leases.UNKNOWN)) {
       request.setKnownLeaseVersion(keyspace.leases().version());
     }
-    return members.position(keyspace, request.build());
+    return request.build();
   }
 
   /// A replica that gives the size of a keyspace also gives the digest of a base.

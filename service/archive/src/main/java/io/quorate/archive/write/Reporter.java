@@ -18,6 +18,7 @@ final class Reporter {
   /// Keeps a report well below the limit of the servers.
   private static final int SPANS_MAX = 4000;
 
+  private static final int NAMES_MAX = 2000;
   private static final int PROBLEM_LENGTH_MAX = 1000;
 
   private final Host host;
@@ -95,6 +96,7 @@ final class Reporter {
         point.entries().stream()
             .filter(entry -> endOf(entry.span(), entry.listedAt()).isBefore(recent))
             .map(Entry::name)
+            .limit(NAMES_MAX)
             .toList();
     boolean lacksWhole = endOf(point.whole(), point.oldest().time()).isBefore(recent);
     return names.isEmpty() && lacksWhole ? List.of(Span.ALL) : names;

@@ -266,7 +266,7 @@ public final class Catalogue {
   public boolean equals(@Nullable Object other) {
     return other instanceof Catalogue that
         && lastGroup == that.lastGroup
-        && entries.equals(that.entries);
+        && changesSince(that).isEmpty();
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -120,6 +121,20 @@ public final class ChunkedMap<K, V> extends AbstractMap<K, V> {
       return this;
     }
     return replacing(chunk, chunk + 1, entries);
+  }
+
+  /// Adds or replaces entries.
+  public ChunkedMap<K, V> withAll(Map<K, V> entries) {
+    if (entries.size() > size() / 8) { // cheaper than a copy of a chunk for each
+      Map<K, V> all = new LinkedHashMap<>(this);
+      all.putAll(entries);
+      return from(all, order);
+    }
+    ChunkedMap<K, V> next = this;
+    for (Entry<K, V> each : entries.entrySet()) {
+      next = next.with(each.getKey(), each.getValue());
+    }
+    return next;
   }
 
   /// Returns this instance if it lacks the key.

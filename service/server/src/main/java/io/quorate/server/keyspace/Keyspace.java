@@ -118,6 +118,8 @@ public final class Keyspace {
         });
     keys.group().onStatus(this::noteStatus);
     local.onUpkeep(visit::request);
+    local.onMaintenance(() -> visits.journal().note(this));
+    visits.journal().add(this);
     noteLayoutChange();
   }
 
@@ -167,6 +169,7 @@ public final class Keyspace {
       return;
     }
     entry = changed;
+    visits.journal().note(this);
     noteLayoutChange();
     size.setQuota(changed.quota());
     compactor.setQuota(changed.quota());
@@ -291,6 +294,7 @@ public final class Keyspace {
   }
 
   private void noteStatus(ReplicaStatus present, ReplicaStatus next) {
+    visits.journal().note(this);
     Engine.Status before = present.engine();
     Engine.Status after = next.engine();
     if (before.leads() && !after.leads()) {

@@ -16,6 +16,7 @@ import java.util.function.LongSupplier;
 public final class KeyspaceVisits {
   private final VisitQueue queue = new VisitQueue();
   private final List<KeyspaceDuty> duties = new ArrayList<>();
+  private final ActivityJournal journal = new ActivityJournal();
   private final LongSupplier now;
   private long layoutVersion;
 
@@ -52,6 +53,10 @@ public final class KeyspaceVisits {
         && !keyspace.isQueuedFor(nextVisit(keyspace), now.getAsLong());
   }
 
+  public ActivityJournal journal() {
+    return journal;
+  }
+
   VisitQueue queue() {
     return queue;
   }
@@ -62,6 +67,7 @@ public final class KeyspaceVisits {
 
   /// Returns the time of the next visit.
   long visit(Keyspace keyspace) {
+    journal.note(keyspace);
     for (KeyspaceDuty duty : duties) {
       duty.perform(keyspace);
     }
@@ -78,6 +84,7 @@ public final class KeyspaceVisits {
   }
 
   void forget(Keyspace keyspace) {
+    journal.remove(keyspace);
     noteLayoutChange();
     duties.forEach(duty -> duty.forget(keyspace));
   }

@@ -27,6 +27,7 @@ final class LocalKeys implements KvStateMachine.Listener {
   private boolean wasCompacting;
   private long residentBytes;
   private Runnable onUpkeep = () -> {};
+  private Runnable onMaintenance = () -> {};
   private volatile KeyspaceListener listener = new KeyspaceListener() {};
 
   LocalKeys(OpenViews views, LongSupplier now) {
@@ -65,6 +66,11 @@ final class LocalKeys implements KvStateMachine.Listener {
     onUpkeep = action;
   }
 
+  /// Sets the action for each run of the store's maintenance, which also handles damaged files.
+  void onMaintenance(Runnable action) {
+    onMaintenance = action;
+  }
+
   @Override
   public void onApplying() {
     applyingSince = now.getAsLong();
@@ -100,6 +106,7 @@ final class LocalKeys implements KvStateMachine.Listener {
 
   @Override
   public void onMaintained(KvStateMachine keys, boolean hasOutcomes) {
+    onMaintenance.run();
     noteUpkeep(keys);
     compactions.endIfDone(keys.store());
     views.removeOver(keys.store());

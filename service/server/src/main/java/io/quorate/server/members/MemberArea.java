@@ -19,11 +19,11 @@ import io.quorate.server.members.facts.LocalHealth;
 import io.quorate.server.members.facts.Machine;
 import io.quorate.server.members.facts.MemberPoll;
 import io.quorate.server.members.health.Readiness;
+import io.quorate.server.members.placement.Founders;
 import io.quorate.server.members.placement.GrowthLimits;
 import io.quorate.server.members.placement.LeaderBalancer;
 import io.quorate.server.members.placement.LeaderLoads;
 import io.quorate.server.members.placement.PlacementRounds;
-import io.quorate.server.members.placement.Planner;
 import io.quorate.server.members.placement.ReplicaReporter;
 import io.quorate.server.members.placement.ZonePublisher;
 import io.quorate.server.members.progress.ProgressMonitor;
@@ -48,6 +48,7 @@ public final class MemberArea {
   private final GrowthLimits growth;
   private final MemberPoll poll;
   private final HealthChecks health;
+  private final Founders founderChoice;
   private final Membership membership;
   private final PlacementRounds planning;
   private final ZonePublisher zone;
@@ -87,20 +88,18 @@ public final class MemberArea {
             server.node()::now);
     var reporter =
         new ReplicaReporter(
-            keyspaces::all,
-            visits::layoutVersion,
-            this::acceptsReplicas,
+            keyspaces,
+            localHealth,
+            readiness::repairWait,
+            () -> acceptsReplicas() && keyspaces.hasRoomForReplica(),
             leaders,
             growth,
             server.scheduler().random(Long.MAX_VALUE));
     this.poll =
         new MemberPoll(
-            state,
-            server.calls(),
-            server.scheduler(),
-            reporter,
-            () -> localHealth.encode(readiness.repairWait()));
+            state, server.calls(), server.scheduler(), reporter, this::supportsBroadcasts);
     this.health = new HealthChecks(server, poll, progress);
+    this.founderChoice = new Founders(health, server.scheduler());
     var rules =
         new Membership.Rules(
             options.memberRules().strict(),
@@ -132,6 +131,7 @@ public final class MemberArea {
     visits.add(membership.driver());
     visits.add(leaders);
     visits.add(growth);
+    visits.add(reporter);
   }
 
   private Broadcast broadcast(String method) {
@@ -190,7 +190,7 @@ public final class MemberArea {
 
   /// Chooses the members for a new keyspace.
   public void chooseFounders(int replicas, Consumer<Collection<NodeId>> reply) {
-    health.checkBriefly(view -> reply.accept(new Planner(view).founders(replicas)));
+    founderChoice.choose(replicas, reply);
   }
 
   private boolean acceptsReplicas() {

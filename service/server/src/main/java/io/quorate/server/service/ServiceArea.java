@@ -42,7 +42,9 @@ import io.quorate.server.keyspace.status.GroupMetrics;
 import io.quorate.server.members.MemberArea;
 import io.quorate.server.service.archive.ArchiveMetrics;
 import io.quorate.server.service.archive.ArchiveService;
+import io.quorate.server.service.archive.FollowedReplicas;
 import io.quorate.server.service.archive.ReplicaReads;
+import io.quorate.server.service.archive.SettingsHash;
 import io.quorate.server.service.backup.BackupService;
 import io.quorate.server.service.backup.CutParts;
 import io.quorate.server.service.backup.KeyspaceBackup;
@@ -89,6 +91,7 @@ public final class ServiceArea implements MetricSource {
   private final Inspection inspection;
   private final TransactionRecovery recovery;
   private final KeyspaceBackup backup;
+  private final FollowedReplicas followed;
 
   /// Empty until the services are open.
   private volatile Optional<StuckCalls> stuckCalls = Optional.empty();
@@ -115,6 +118,8 @@ public final class ServiceArea implements MetricSource {
             server.node().coordinatorLog(),
             server.scheduler(),
             bounds);
+    this.followed = new FollowedReplicas(server.scheduler());
+    keyspaces.visits().add(followed);
     this.inspection = new Inspection(coordinator);
     this.recovery = new TransactionRecovery(coordinator);
     this.backup =
@@ -258,7 +263,9 @@ public final class ServiceArea implements MetricSource {
         SessionService.methods(selector, keyspaces.sessionIds(), access::numbers, limits, workers));
     methods.addAll(new TransactionService(coordinator, inspection, workers.answers()).methods());
     methods.addAll(new BindingService(keyspaces, state, calls.users()).methods());
-    methods.addAll(new RestoreService(keyspaces, participants, state, members.health()).methods());
+    methods.addAll(
+        new RestoreService(keyspaces, participants, state, members.health(), members.poll())
+            .methods());
     methods.addAll(new KeyspaceService(keyspaces, participants, state, members.poll()).methods());
     methods.addAll(new PlacementService(keyspaces, state, members.health()).methods());
     methods.addAll(new FindingService(members.health(), workers.monitoring()).methods());
@@ -268,10 +275,13 @@ public final class ServiceArea implements MetricSource {
                 state,
                 server.cluster(),
                 server.wallClock(),
+                members.poll(),
+                new SettingsHash(),
                 workers.monitoring())
             .methods());
     methods.addAll(
-        new ReplicaReads(selector, state, server.scheduler(), workers.longReads()).methods());
+        new ReplicaReads(selector, state, server.scheduler(), followed, workers.longReads())
+            .methods());
     methods.addAll(new RemovalService(keyspaces, state, members.membership()).methods());
     methods.addAll(
         ReplicaService.methods(selector, settings, this::summary, diskBytes, workers.monitoring()));

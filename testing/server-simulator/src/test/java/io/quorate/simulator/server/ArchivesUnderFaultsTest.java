@@ -41,4 +41,11 @@ class ArchivesUnderFaultsTest {
         Seeds.of(1, 2, 15)
             .forEach(seed -> assertThat(RandomArchives.simulate(seed, engine)).isGreaterThan(100));
   }
+
+  @SlowTest
+  @ParameterizedTest
+  @EnumSource
+  void an_idle_tenant_is_not_woken_and_its_next_changes_are_kept(EngineName engine) {
+    var _ = Seeds.of(1, 1, 5).forEach(seed -> RandomArchives.simulateIdleTenant(seed, engine));
+  }
 }

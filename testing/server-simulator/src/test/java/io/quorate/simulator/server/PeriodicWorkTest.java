@@ -30,9 +30,11 @@ class PeriodicWorkTest {
   /// The packets between members that are long enough to list the keyspaces.
   private int lists;
 
+  private int longestPacket;
+
   @AutoClose
   private final SimulatedCluster cluster =
-      new SimulatedCluster(1, MEMBERS, MEMBERS, Settings.ORDINARY, false) {
+      new SimulatedCluster(1, MEMBERS, MEMBERS, Settings.ORDINARY.withQuiescence(), false) {
         @Override
         public List<Observer> observers(EngineName engine) {
           Observer.OnSend counter =
@@ -41,6 +43,7 @@ class PeriodicWorkTest {
                     && group == Keyspaces.CLUSTER_GROUP
                     && content.length() >= LIST_BYTES_MIN) {
                   lists++;
+                  longestPacket = Math.max(longestPacket, content.length());
                 }
               };
           return List.of(counter);
@@ -83,10 +86,40 @@ class PeriodicWorkTest {
 
   @SlowTest
   @Test
-  void at_rest_each_member_reports_once_in_thirty_rounds_and_no_leaders_are_announced() {
+  void at_rest_no_replicas_are_listed_and_no_leaders_are_announced() {
+    cluster.world.advance(Duration.ofSeconds(30));
     lists = 0;
     cluster.world.advance(Duration.ofSeconds(60));
-    assertThat(lists).isBetween(MEMBERS - 1, 2 * (MEMBERS - 1));
+    assertThat(lists).isZero();
+  }
+
+  /// A report takes about 200 bytes for each replica, and always has the two internal groups.
+  @Test
+  void a_poll_gets_only_the_replicas_that_have_changed() {
+    assertThat(usedKeyspaces()).isEmpty();
+    EtcdClient client = cluster.client(ClientRoute.DIRECT, cluster.server(1).life().id());
+    String remote =
+        cluster.server(1).core().clusterState().catalogue().entries().stream()
+            .filter(each -> !each.placement().isHeldBy(cluster.server(1).life().id()))
+            .findFirst()
+            .orElseThrow()
+            .name();
+    var _ = cluster.await(client.inKeyspace(remote).putAsync(KEY, KEY)).orElseThrow();
+    cluster.world.advance(Duration.ofSeconds(1));
+    longestPacket = 0;
+    assertThat(usedKeyspaces()).containsExactly(remote);
+    assertThat(usedKeyspaces()).containsExactly(remote);
+    assertThat(longestPacket).isBetween(LIST_BYTES_MIN, 800);
+  }
+
+  /// The member polls the others for the sizes of the keyspaces that it does not hold.
+  private List<String> usedKeyspaces() {
+    return cluster
+        .await(cluster.begin(cluster.server(1), client -> client.keyspaceAdmin().listInfos()))
+        .stream()
+        .filter(each -> each.getBytesInUse() != 0)
+        .map(each -> each.getName())
+        .toList();
   }
 
   /// Without an announcement, a member gives no leadership away.

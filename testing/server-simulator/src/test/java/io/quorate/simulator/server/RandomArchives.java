@@ -16,6 +16,7 @@ import io.quorate.client.KeyspaceOptions;
 import io.quorate.client.Transactions;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.ReplicaStatus;
 import io.quorate.simulator.event.Link;
 import io.quorate.simulator.server.placement.Zones;
 import io.quorate.simulator.world.Machine;
@@ -59,6 +60,9 @@ final class RandomArchives {
 
   private static final Rule STANDBY = new Rule("ASecondArchiverDeletesNothing");
   private static final Rule FAILURES = new Rule("AFailingArchiveIsReported");
+
+  private static final Rule RESTING = new Rule("ArchiversWakeNoIdleKeyspace");
+  private static final Rule NOTICED = new Rule("WritesAfterARestAreArchived");
 
   private static final int MEMBERS = 4;
   private static final Duration RETENTION = Duration.ofMinutes(1);
@@ -110,6 +114,12 @@ final class RandomArchives {
     return simulate(seed, engine, RandomArchives::outlastRetention);
   }
 
+  /// The same for a keyspace that is idle for longer than a replica waits for an archiver.
+  static long simulateIdleTenant(long seed, EngineName engine) {
+    return simulate(
+        seed, Settings.ORDINARY.withEngine(engine).withQuiescence(), RandomArchives::rest);
+  }
+
   /// The same for an archiver whose clock jumps.
   static long simulateWrongClock(long seed, EngineName engine) {
     return simulate(seed, engine, RandomArchives::shiftClock);
@@ -130,8 +140,13 @@ final class RandomArchives {
 
   private static long simulate(
       long seed, EngineName engine, BiConsumer<RandomArchives, RestoreChecks> phases) {
+    return simulate(seed, Settings.ORDINARY.withEngine(engine), phases);
+  }
+
+  private static long simulate(
+      long seed, Settings settings, BiConsumer<RandomArchives, RestoreChecks> phases) {
     boolean reachesReplicas = seed % 2 != 0;
-    try (SimulatedCluster cluster = newCluster(seed, engine, reachesReplicas)) {
+    try (SimulatedCluster cluster = newCluster(seed, settings, reachesReplicas)) {
       cluster.found();
       BoundTenants.enableLogins(cluster);
       RandomArchives run = new RandomArchives(cluster);
@@ -148,9 +163,8 @@ final class RandomArchives {
 
   /// @param reachesReplicas whether clients can use the addresses that the members advertise
   private static SimulatedCluster newCluster(
-      long seed, EngineName engine, boolean reachesReplicas) {
-    return new SimulatedCluster(
-        seed, MEMBERS, MEMBERS, Settings.ORDINARY.withEngine(engine), false) {
+      long seed, Settings settings, boolean reachesReplicas) {
+    return new SimulatedCluster(seed, MEMBERS, MEMBERS, settings, false) {
       @Override
       List<String> flags(NodeId server) {
         String zone = "--zone=" + Zones.of(server);
@@ -358,6 +372,48 @@ final class RandomArchives {
     checks.restoreEachSpan(); // the other bases of the last whole point may have expired only now
     checks.verify();
     checks.verifyWithoutBase("single");
+  }
+
+  private void rest(RestoreChecks checks) {
+    hasTransactions = false;
+    tenants.values().forEach(ArchivedTenant::close);
+    long group =
+        cluster.await(cluster.begin(cluster.server(1), client -> create(client, "idle", 0)));
+    world.advance(CALM.multipliedBy(2));
+    Point before = awaitWholePoint(checks);
+    List<ReplicaStatus> rested = statusesOf(group);
+    world.advance(CALM);
+    RESTING.require(
+        rested.equals(statusesOf(group)), "the replicas have made steps since %s", rested);
+
+    world.advance(Point.ageMax(OPTIONS.interval()));
+    long revision =
+        cluster.await(
+            cluster.begin(cluster.server(1), client -> overwrite(client.inKeyspace("idle"))));
+    awaitWholePoint(checks); // it may have begun before the writes
+    Point after = awaitWholePoint(checks);
+    long archived = after.entry("idle").flatMap(Entry::span).orElseThrow().revision();
+    NOTICED.require(archived == revision, "the archive has revision %d of %d", archived, revision);
+    GAPLESS.require(
+        chainStart(after, "idle") == chainStart(before, "idle"),
+        "the idle keyspace has begun another chain: %s",
+        log);
+  }
+
+  private List<ReplicaStatus> statusesOf(long group) {
+    return cluster.running().stream()
+        .flatMap(server -> server.core().groups().stream())
+        .filter(each -> each.number() == group)
+        .map(each -> each.status())
+        .toList();
+  }
+
+  /// Writes a key twice, compacts the first version, and returns the revision.
+  private static long overwrite(EtcdClient client) {
+    var _ = client.put(SHARED, SHARED).orElseThrow();
+    long revision = client.put(SHARED, SHARED).orElseThrow().revision();
+    var _ = client.compact(revision);
+    return revision;
   }
 
   private void shiftClock(RestoreChecks checks) {

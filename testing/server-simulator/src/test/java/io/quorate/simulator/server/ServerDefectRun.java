@@ -70,6 +70,7 @@ public final class ServerDefectRun implements DefectSimulation {
 
   private static final String ABSENT_TENANT = "absent-tenant";
   private static final String WRONG_CLOCK = "wrong-clock";
+  private static final String IDLE_TENANT = "idle-tenant";
   private static final String TROUBLED_STORE = "troubled-store";
 
   /// Precedes the name of a fault for [GrayFailuresTest], in the reference deployment.
@@ -167,6 +168,9 @@ public final class ServerDefectRun implements DefectSimulation {
     }
     if (name.equals(TROUBLED_STORE)) {
       return seed -> brokenRule(() -> RandomArchives.simulateTroubledStore(seed, engine));
+    }
+    if (name.equals(IDLE_TENANT)) {
+      return seed -> brokenRule(() -> RandomArchives.simulateIdleTenant(seed, engine));
     }
     if (name.equals(WRONG_CLOCK)) {
       return seed -> brokenRule(() -> RandomArchives.simulateWrongClock(seed, engine));

@@ -142,6 +142,10 @@ public record Settings(
     return new Settings(engine, quorums, times, sizes, leaseDriftPerMille, quiesces, upgrade, seed);
   }
 
+  public Settings withQuiescence() {
+    return new Settings(engine, quorums, times, sizes, leaseDriftPerMille, true, upgrade, ageSeed);
+  }
+
   /// A copy with another [Sizes#logMemoryBytes].
   public Settings withLogMemory(int bytes) {
     Sizes other =

@@ -26,7 +26,7 @@ import java.util.Optional;
 /// Prepares a new cluster for tenants: Quorate with keyspaces and bound users, etcd with a role for
 /// each prefix.
 public final class TenantSetup implements AutoCloseable {
-  static final int KEYSPACES_MAX = 1000;
+  static final int KEYSPACES_MAX = 10_000;
 
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   public static final Credentials ROOT = new Credentials("root", "password of root");

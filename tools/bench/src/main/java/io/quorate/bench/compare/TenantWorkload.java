@@ -15,7 +15,7 @@ enum TenantWorkload {
       "five nodes in three zones, mTLS, logins, leases, 200 updates/s of 6 KB",
       Metric.OF_ACTIVE_TENANTS),
   BUSY(
-      TenantSetup.KEYSPACES_MAX - 1,
+      999,
       "three nodes, mTLS, 200 updates/s of 6 KB beside one more tenant at full speed",
       Metric.OF_ACTIVE_TENANTS),
 

@@ -60,6 +60,12 @@ public final class KubernetesLoad implements AutoCloseable {
     /// Each kubelet renews its lease every ten seconds. The API server has the object in its cache.
     public static final Resource NODE_LEASES =
         new Resource("/registry/leases/kube-node-lease/", 130_000, 500, 1000, Integer.MAX_VALUE);
+
+    /// A tenant without an object would be idle.
+    private Resource withAtLeast(int count) {
+      return new Resource(
+          prefix, Math.max(objects, count), objectBytes, outstandingMax, updatesPerRead);
+    }
   }
 
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -100,7 +106,7 @@ public final class KubernetesLoad implements AutoCloseable {
 
   /// A load whose pods are dealt out to these tenants. It has no members yet; see [#connect].
   public static KubernetesLoad ofTenants(List<Tenant> tenants) {
-    return new KubernetesLoad(Resource.PODS, tenants);
+    return new KubernetesLoad(Resource.PODS.withAtLeast(tenants.size()), tenants);
   }
 
   /// Adds the clients of a member, with a watcher for each tenant. May be called during updates.

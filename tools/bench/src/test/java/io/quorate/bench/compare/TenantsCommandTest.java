@@ -19,8 +19,8 @@ class TenantsCommandTest {
           --tenants=2,3                                | --workload idle takes one number
           --cpu-limit=2                                | --cpu-limit does not apply to --workload idle
           --baseline=a --etcd=b                        | --baseline and --etcd cannot be combined
-          --workload=active --tenants=300,1001         | the maximum is 1000
-          --workload=busy --tenants=1000               | the maximum is 999
+          --workload=active --tenants=300,10001        | the maximum is 10000
+          --workload=busy --tenants=10000              | the maximum is 9999
           --workload=active --rounds=0                 | --rounds 0 is too small
           --workload=active --cpu-limit=NaN            | expected a ratio such as 1.25
           --workload=active --tenants=1 --cpu-limit=2  | --tenants needs a higher number

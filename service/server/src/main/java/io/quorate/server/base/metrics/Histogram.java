@@ -1,17 +1,16 @@
 package io.quorate.server.base.metrics;
 
-import java.util.List;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /// A histogram whose bounds double from bucket to bucket, as most of etcd's do. Lock-free.
 public final class Histogram {
   private final long firstBound;
   private final double unit;
 
-  /// The last bucket has no bound.
-  private final List<LongAdder> counts;
+  /// The last bucket has no bound. Each keyspace has some histograms, so a bucket is no object.
+  private final AtomicLongArray counts;
 
   private final LongAdder sum = new LongAdder();
 
@@ -20,14 +19,14 @@ public final class Histogram {
   public Histogram(long firstBound, int bounds, double unit) {
     this.firstBound = firstBound;
     this.unit = unit;
-    this.counts = Stream.generate(LongAdder::new).limit(bounds + 1L).toList();
+    this.counts = new AtomicLongArray(bounds + 1);
   }
 
   public void add(long value) {
     int doublings =
         value <= firstBound ? 0 : Long.SIZE - Long.numberOfLeadingZeros((value - 1) / firstBound);
-    int bucket = Math.min(doublings, counts.size() - 1);
-    counts.get(bucket).increment();
+    int bucket = Math.min(doublings, counts.length() - 1);
+    counts.incrementAndGet(bucket);
     sum.add(value);
   }
 
@@ -35,12 +34,12 @@ public final class Histogram {
   ///
   /// @param labels alternating names and values
   public void writeTo(MetricsText text, String... labels) {
-    int last = counts.size() - 1;
+    int last = counts.length() - 1;
     text.histogram(
         IntStream.rangeClosed(0, last)
             .mapToObj(i -> i == last ? Double.POSITIVE_INFINITY : (firstBound << i) / unit)
             .toList(),
-        counts.stream().map(LongAdder::sum).toList(),
+        IntStream.rangeClosed(0, last).mapToObj(counts::get).toList(),
         sum.sum() / unit,
         labels);
   }

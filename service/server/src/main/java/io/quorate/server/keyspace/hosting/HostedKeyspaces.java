@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,6 +83,10 @@ public final class HostedKeyspaces implements Keyspaces {
   private final TimelineKeeper timeline;
   private final KeyspaceVisits visits;
   private final KeyspaceUpkeep upkeep;
+  private final ReplicaMemory replicaMemory;
+
+  /// The hosted groups that are being moved.
+  private final Set<Long> moving = new HashSet<>();
 
   /// By name, the default keyspace first. Read by any thread.
   private volatile ChunkedMap<String, Keyspace> hosted =
@@ -127,6 +132,7 @@ public final class HostedKeyspaces implements Keyspaces {
     this.state = state;
     this.cluster = cluster;
     this.memory = memory;
+    this.replicaMemory = new ReplicaMemory(memory.resident());
     this.scheduler = scheduler;
     this.founderChoice = founderChoice;
     this.sessionIds = new SessionIds(scheduler);
@@ -197,6 +203,12 @@ public final class HostedKeyspaces implements Keyspaces {
     return hosted.size();
   }
 
+  /// Whether the heap is enough for a further replica. Those that move do not count, or the last
+  /// one to arrive would cancel its own move. Called on the node's thread.
+  public boolean hasRoomForReplica() {
+    return hosted.size() - 1 - moving.size() < replicaMemory.tenantsMax();
+  }
+
   /// Creates and drops keyspaces.
   public KeyspaceChanges changes() {
     return new KeyspaceChanges(this, node, state, cluster, scheduler);
@@ -265,11 +277,17 @@ public final class HostedKeyspaces implements Keyspaces {
   /// The replicas of this server, in the order of their numbers. No group depends on a replica that
   /// a move has not promoted yet or has removed, so those are left out.
   public List<GroupHealth> groupHealth() {
+    return groupHealth(all());
+  }
+
+  /// The same for the internal groups and some keyspaces.
+  public List<GroupHealth> groupHealth(List<Keyspace> keyspaces) {
     List<GroupHealth> all = new ArrayList<>();
     all.add(new GroupHealth(CLUSTER_GROUP, Optional.empty(), cluster.status()));
     all.add(new GroupHealth(DECISIONS_GROUP, Optional.empty(), decisions.status()));
-    hosted.forEach((name, each) -> {
-      GroupHealth health = new GroupHealth(each.entry().group(), Optional.of(name), each.status());
+    keyspaces.forEach(each -> {
+      GroupHealth health =
+          new GroupHealth(each.entry().group(), Optional.of(each.entry().name()), each.status());
       if (isHolder(each.entry()) && (health.votes() || !each.entry().placement().isMoving())) {
         all.add(health);
       }
@@ -373,7 +391,10 @@ public final class HostedKeyspaces implements Keyspaces {
         .forEach(change -> names.add(change.key()));
     seenRevisions = state.usedRevisions();
     Set<Long> unhosted = node.unhosted();
+    replicaMemory.requireRoom(
+        hosted.size() - 1 + names.stream().mapToInt(name -> growthBy(name, now)).sum());
     names.forEach(name -> follow(name, now.byName().get(name), unhosted));
+    replicaMemory.charge(hosted.size() - 1);
     long opened =
         unhosted.stream()
             .flatMap(group -> now.ofGroup(group).stream())
@@ -394,6 +415,11 @@ public final class HostedKeyspaces implements Keyspaces {
     now.droppedSince(seen, node.firstDropped(Catalogue.INITIAL.lastGroup()))
         .forEach(node::recordDrop);
     seen = now; // last, so that a failure repeats on the next call, which stops the server
+  }
+
+  private int growthBy(String name, Catalogue catalogue) {
+    KeyspaceEntry entry = catalogue.byName().get(name);
+    return Boolean.compare(entry != null && isHolder(entry), hosted.containsKey(name));
   }
 
   /// @param entry null if the catalogue has no keyspace with this name
@@ -439,6 +465,11 @@ public final class HostedKeyspaces implements Keyspaces {
   private void add(Keyspace keyspace) {
     KeyspaceEntry entry = keyspace.entry();
     hosted = hosted.with(entry.name(), keyspace);
+    if (entry.placement().isMoving()) {
+      moving.add(entry.group());
+    } else {
+      moving.remove(entry.group());
+    }
     groupsEverywhere =
         entry.placement().isEverywhere()
             ? groupsEverywhere.with(entry.group(), keyspace.keys().group())
@@ -448,6 +479,7 @@ public final class HostedKeyspaces implements Keyspaces {
   /// Leaves its successor, if it has one.
   private void remove(Keyspace keyspace) {
     KeyspaceEntry entry = keyspace.entry();
+    moving.remove(entry.group());
     if (keyspace.equals(hosted.get(entry.name()))) {
       hosted = hosted.without(entry.name());
     }

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// all servers then follow ([HostedKeyspaces]).
 public final class KeyspaceChanges {
   /// Largest number of keyspaces, not counting the default one.
-  private static final int KEYSPACES_MAX = 1000;
+  private static final int KEYSPACES_MAX = 10_000;
 
   private final HostedKeyspaces keyspaces;
   private final GroupHost node;
@@ -180,7 +180,7 @@ public final class KeyspaceChanges {
                     Configuration.of(founders),
                     engine,
                     settings,
-                    KEYSPACES_MAX,
+                    keyspacesMax(),
                     count > 0 || canCheck(),
                     placement));
           };
@@ -192,6 +192,12 @@ public final class KeyspaceChanges {
         choice.choose(count, found);
       }
     });
+  }
+
+  /// The command carries the limit, so members of all releases decide alike. Those before 0.7 are
+  /// too slow for the higher one, and do not check their heaps.
+  private int keyspacesMax() {
+    return tagSupport().isGiven() ? KEYSPACES_MAX : ReplicaMemory.ALWAYS;
   }
 
   /// Changes settings of a keyspace. Replies when this server applies them. Needs

@@ -2,7 +2,6 @@ package io.quorate.server.members.facts;
 
 import static io.quorate.server.members.facts.Finding.NO_GROUP;
 
-import io.quorate.bytes.Bytes;
 import io.quorate.bytes.ControlCharacters;
 import io.quorate.net.tls.Tls;
 import io.quorate.protocol.Engine;
@@ -25,8 +24,7 @@ import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
-/// Collects the [MemberHealth] of this server. Takes time in proportion to its replicas, and waits
-/// for none of them.
+/// Collects the [MemberHealth] of this server. Waits for none of its replicas.
 public final class LocalHealth {
   private final HostedKeyspaces keyspaces;
   private final ProgressMonitor progress;
@@ -57,17 +55,23 @@ public final class LocalHealth {
     return progress.troubles().stream().anyMatch(Trouble::isStall);
   }
 
-  public Bytes encode(MemberHealth.RepairWait repairWait) {
-    List<GroupHealth> groups = keyspaces.groupHealth();
+  /// Of the member, its internal groups and some of its keyspaces.
+  public MemberHealth of(List<Keyspace> listed, MemberHealth.RepairWait repairWait) {
+    List<GroupHealth> groups = keyspaces.groupHealth(listed);
     long time = now.getAsLong();
     List<Condition> conditions = conditionsOfMember();
-    keyspaces.all().forEach(keyspace -> addConditions(keyspace, conditions));
+    listed.forEach(keyspace -> addConditions(keyspace, conditions));
     return new MemberHealth(
-            groups.stream().map(group -> replica(group, time)).toList(),
-            conditions,
-            certificates(),
-            repairWait)
-        .encode();
+        groups.stream().map(group -> replica(group, time)).toList(),
+        conditions,
+        certificates(),
+        repairWait);
+  }
+
+  public boolean hasConditions(Keyspace keyspace) {
+    List<Condition> conditions = new ArrayList<>();
+    addConditions(keyspace, conditions);
+    return !conditions.isEmpty();
   }
 
   private MemberHealth.Replica replica(GroupHealth group, long time) {

@@ -10,6 +10,7 @@ import io.quorate.server.cluster.ClusterState;
 import io.quorate.transaction.Scheduler;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +18,8 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,9 +30,13 @@ import org.slf4j.LoggerFactory;
 /// The planner's request has the stamp of the report that it knows. If that still holds, the
 /// response is empty. A health check's request is one byte. Both reports include the member's
 /// health. Members of release 0.5 never send that, and those of 0.6 only to a health check.
+///
+/// From cluster version 0.7 on, each request begins with the version of the member's last report,
+/// and the response lists only the replicas that may have changed since.
 public final class MemberPoll {
   private static final Logger LOG = LoggerFactory.getLogger(MemberPoll.class);
   private static final String METHOD = "placement.report";
+  private static final String CHANGES_METHOD = "placement.changes";
   private static final Bytes WITH_HEALTH = Bytes.wrap(new byte[] {1});
 
   /// How long a poll waits if a client waits for the poll.
@@ -43,39 +48,50 @@ public final class MemberPoll {
   private final ClusterState state;
   private final MemberCalls calls;
   private final Scheduler scheduler;
+  private final BooleanSupplier asksForChanges;
+
+  /// What each member has said of itself, with its health. Owned by the node's thread.
+  private final Map<NodeId, MemberReplicas> latest = new HashMap<>();
 
   /// The members whose last call has failed. Owned by the node's thread.
   private final Set<NodeId> silent = new HashSet<>();
 
   /// Describes the replicas of this member. Called on the node's thread.
   public interface Reporter {
-    MemberReport report(long nowNanos, Bytes health);
+    /// @param knownVersion see [MemberReport.Scope]; 0 for a complete report
+    MemberReport report(long nowNanos, long knownVersion, boolean hasHealth);
 
     /// Answers the planner: whether its report with this stamp still holds.
     boolean confirms(long stamp);
   }
 
-  /// @param health encodes the health of this member, on the node's thread
+  /// @param asksForChanges whether all members can send partial reports
   public MemberPoll(
       ClusterState state,
       MemberCalls calls,
       Scheduler scheduler,
       Reporter reporter,
-      Supplier<Bytes> health) {
+      BooleanSupplier asksForChanges) {
     this.state = state;
     this.calls = calls;
     this.scheduler = scheduler;
-    calls.serve(METHOD, (_, request, respond) -> respond.accept(answer(request, reporter, health)));
+    this.asksForChanges = asksForChanges;
+    calls.serve(METHOD, (_, request, respond) -> respond.accept(answer(request, reporter, 0)));
+    calls.serve(
+        CHANGES_METHOD,
+        (_, request, respond) -> {
+          var in = Decoder.of(request, IllegalArgumentException::new);
+          long version = in.u64();
+          respond.accept(answer(in.rest(), reporter, version));
+        });
   }
 
-  private Bytes answer(Bytes request, Reporter reporter, Supplier<Bytes> health) {
+  private Bytes answer(Bytes request, Reporter reporter, long knownVersion) {
     if (request.length() >= Long.BYTES
         && reporter.confirms(Decoder.of(request, IllegalArgumentException::new).u64())) {
       return Bytes.EMPTY;
     }
-    return reporter
-        .report(scheduler.nanoTime(), request.isEmpty() ? Bytes.EMPTY : health.get())
-        .encode();
+    return reporter.report(scheduler.nanoTime(), knownVersion, !request.isEmpty()).encode();
   }
 
   /// Replies within a second, on the node's thread.
@@ -102,7 +118,7 @@ public final class MemberPoll {
     private final @Nullable PlacementReport known;
     private final Consumer<PlacementReport> reply;
     private final SortedSet<NodeId> awaited = new TreeSet<>();
-    private final Map<NodeId, MemberReport> answers = new TreeMap<>();
+    private final Map<NodeId, MemberReplicas> answers = new TreeMap<>();
 
     OpenPoll(@Nullable PlacementReport known, Consumer<PlacementReport> reply) {
       this.known = known;
@@ -114,31 +130,55 @@ public final class MemberPoll {
       awaited.addAll(members);
       awaited.add(calls.self());
       silent.retainAll(awaited);
+      latest.keySet().retainAll(awaited);
       for (NodeId member : List.copyOf(awaited)) {
-        calls.call(
-            member,
-            METHOD,
-            known == null ? request : stampOf(member, known),
-            timeout,
-            outcome -> receive(member, outcome));
+        call(member, known == null ? request : stampOf(member, known), timeout);
         if (silent.contains(member)) {
           scheduler.schedule(timeout.dividedBy(SILENT_WAIT_DIVISOR), () -> stopAwaiting(member));
         }
       }
     }
 
-    private static Bytes stampOf(NodeId member, PlacementReport known) {
-      MemberReport earlier = known.answers().get(member);
-      return new Encoder().u64(earlier == null ? MemberReport.NO_STAMP : earlier.stamp()).toBytes();
+    /// Partial reports always have the health, so that all kinds of polls share their versions.
+    private void call(NodeId member, Bytes request, Duration timeout) {
+      MemberReplicas base = latest.getOrDefault(member, MemberReplicas.NONE);
+      boolean isBrief = request.isEmpty();
+      Consumer<Outcome<Bytes>> done = outcome -> receive(member, base, isBrief, outcome);
+      if (asksForChanges.getAsBoolean()) {
+        Encoder out = new Encoder().u64(base.last().scope().version());
+        calls.call(
+            member,
+            CHANGES_METHOD,
+            out.raw(isBrief ? WITH_HEALTH : request).toBytes(),
+            timeout,
+            done);
+      } else {
+        calls.call(member, METHOD, request, timeout, done);
+      }
     }
 
-    private void receive(NodeId member, Outcome<Bytes> outcome) {
+    private static Bytes stampOf(NodeId member, PlacementReport known) {
+      MemberReplicas earlier = known.answers().get(member);
+      return new Encoder()
+          .u64(earlier == null ? MemberReport.NO_STAMP : earlier.last().stamp())
+          .toBytes();
+    }
+
+    private void receive(
+        NodeId member, MemberReplicas base, boolean isBrief, Outcome<Bytes> outcome) {
       silent.add(member);
       if (outcome instanceof Outcome.Done(var answer, _)) {
         try {
-          MemberReport earlier = known == null ? null : known.answers().get(member);
-          answers.put(
-              member, earlier != null && answer.isEmpty() ? earlier : MemberReport.decode(answer));
+          MemberReplicas earlier = known == null ? null : known.answers().get(member);
+          if (earlier != null && answer.isEmpty()) {
+            answers.put(member, earlier);
+          } else {
+            MemberReplicas next = base.after(MemberReport.decode(answer));
+            if (next.health().isPresent()) {
+              latest.put(member, next);
+            }
+            answers.put(member, isBrief ? next.withoutHealth() : next);
+          }
           silent.remove(member);
         } catch (IOException e) {
           LOG.warn("cannot read the report of member {}: {}", member, e.getMessage());

@@ -19,6 +19,7 @@ import java.util.List;
 /// @param health empty in a brief answer
 /// @param disk unknown up to release 0.6
 /// @param limitedGroups see [MemberSpace#limitedGroups]
+/// @param isHeapFull whether the member has as many replicas as its heap allows
 public record MemberReport(
     boolean acceptsReplicas,
     List<Replica> replicas,
@@ -27,7 +28,9 @@ public record MemberReport(
     int announcedChecksum,
     Bytes health,
     DiskSpace disk,
-    List<Long> limitedGroups) {
+    List<Long> limitedGroups,
+    boolean isHeapFull,
+    Scope scope) {
   static final long NO_STAMP = 0;
 
   MemberReport(boolean acceptsReplicas, List<Replica> replicas) {
@@ -39,7 +42,27 @@ public record MemberReport(
         0,
         Bytes.EMPTY,
         DiskSpace.UNKNOWN,
-        List.of());
+        List.of(),
+        false,
+        Scope.UNVERSIONED);
+  }
+
+  /// The replicas that a report and its health list. Conditions and held groups are always
+  /// complete.
+  ///
+  /// @param version with which the next request asks for the changes after this report
+  /// @param isPartial whether the other replicas are as in the version of the request
+  /// @param removed the groups that the member has given up since then
+  public record Scope(long version, boolean isPartial, List<Long> removed) {
+    static final Scope UNVERSIONED = new Scope(0, false, List.of());
+  }
+
+  /// A replica that knows a leader, and has applied its whole log.
+  ///
+  /// @param instance differs after a restart, and for a replica that has returned
+  public record Rest(long index, long instance) {
+    /// Of any other replica, and of all up to release 0.6.
+    public static final Rest NONE = new Rest(0, 0);
   }
 
   /// @param voters empty if the replica has not joined its group yet
@@ -53,7 +76,21 @@ public record MemberReport(
       List<NodeId> voters,
       long bytes,
       long operationsPerSecond,
-      long fetchedBytes) {}
+      long fetchedBytes,
+      Rest rest) {
+    private Replica with(Rest known) {
+      return new Replica(
+          group,
+          epoch,
+          leads,
+          configurationIndex,
+          voters,
+          bytes,
+          operationsPerSecond,
+          fetchedBytes,
+          known);
+    }
+  }
 
   Bytes encode() {
     Encoder out = new Encoder().flag(acceptsReplicas).u32(replicas.size());
@@ -67,6 +104,9 @@ public record MemberReport(
     out.u64(stamp).u32(announcedChecksum).bytes(health);
     out.u64(disk.totalBytes()).u64(disk.freeBytes());
     limitedGroups.forEach(out.u32(limitedGroups.size())::u64);
+    out.flag(isHeapFull).u64(scope.version).flag(scope.isPartial);
+    scope.removed.forEach(out.u32(scope.removed.size())::u64);
+    replicas.forEach(replica -> out.u64(replica.rest.index).u64(replica.rest.instance));
     return out.toBytes();
   }
 
@@ -84,18 +124,32 @@ public record MemberReport(
               readVoters(in),
               in.u64(),
               in.u64(),
-              in.u64()));
+              in.u64(),
+              Rest.NONE));
     }
     // The reports of earlier releases end before one of the following fields.
+    List<Long> held = readGroups(in);
+    long stamp = in.atEnd() ? NO_STAMP : in.u64();
+    int announced = in.atEnd() ? 0 : in.u32();
+    Bytes health = in.atEnd() ? Bytes.EMPTY : in.bytes();
+    DiskSpace disk = in.atEnd() ? DiskSpace.UNKNOWN : new DiskSpace(in.u64(), in.u64());
+    List<Long> limited = readGroups(in);
+    boolean isHeapFull = !in.atEnd() && in.flag();
+    Scope scope = in.atEnd() ? Scope.UNVERSIONED : new Scope(in.u64(), in.flag(), readGroups(in));
+    for (int i = 0; i < replicas.size() && !in.atEnd(); i++) {
+      replicas.set(i, replicas.get(i).with(new Rest(in.u64(), in.u64())));
+    }
     return new MemberReport(
         acceptsReplicas,
         replicas,
-        readGroups(in),
-        in.atEnd() ? NO_STAMP : in.u64(),
-        in.atEnd() ? 0 : in.u32(),
-        in.atEnd() ? Bytes.EMPTY : in.bytes(),
-        in.atEnd() ? DiskSpace.UNKNOWN : new DiskSpace(in.u64(), in.u64()),
-        readGroups(in));
+        held,
+        stamp,
+        announced,
+        health,
+        disk,
+        limited,
+        isHeapFull,
+        scope);
   }
 
   private static List<Long> readGroups(Decoder<IOException> in) throws IOException {

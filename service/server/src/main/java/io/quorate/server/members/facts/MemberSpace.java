@@ -1,7 +1,7 @@
 package io.quorate.server.members.facts;
 
+import com.google.common.collect.Maps;
 import io.quorate.runtime.DiskSpace;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
@@ -18,12 +18,12 @@ public record MemberSpace(DiskSpace disk, Map<Long, Stored> replicas, Set<Long> 
     public static final Stored NOTHING = new Stored(0, 0);
   }
 
-  static MemberSpace of(MemberReport report) {
-    Map<Long, Stored> replicas = new HashMap<>();
-    for (MemberReport.Replica each : report.replicas()) {
-      replicas.put(each.group(), new Stored(each.bytes(), each.fetchedBytes()));
-    }
-    return new MemberSpace(report.disk(), replicas, Set.copyOf(report.limitedGroups()));
+  static MemberSpace of(MemberReplicas known) {
+    return new MemberSpace(
+        known.last().disk(),
+        Maps.transformValues(
+            known.replicas(), each -> new Stored(each.bytes(), each.fetchedBytes())),
+        Set.copyOf(known.last().limitedGroups()));
   }
 
   public Stored stored(long group) {

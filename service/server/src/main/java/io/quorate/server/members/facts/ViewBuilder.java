@@ -1,21 +1,25 @@
 package io.quorate.server.members.facts;
 
+import com.google.common.base.Suppliers;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.PlacementSettings;
 import io.quorate.server.members.facts.MemberHealth.Replica;
 import java.time.Instant;
+import java.util.AbstractList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
-/// Joins the answers to a poll with the cluster state.
+/// Joins the answers to a poll with the cluster state. The groups are joined by the first thread
+/// that looks at them, which is not the node's for findings and metrics.
 final class ViewBuilder {
 
   private static final Comparator<Map.Entry<NodeId, Replica>> RECENCY =
@@ -27,20 +31,14 @@ final class ViewBuilder {
   private final PlacementReport report;
   private final List<MemberFacts> members;
   private final Map<NodeId, MemberFacts> facts;
-  private final Map<Long, SortedMap<NodeId, Replica>> replicasByGroup = new HashMap<>();
+  private final PlacementSettings settings;
 
   ViewBuilder(ClusterState state, List<MemberFacts> members, PlacementReport report) {
     this.state = state;
     this.members = members;
     this.facts = ClusterView.byId(members);
     this.report = report;
-    for (MemberFacts member : members) {
-      for (Replica replica : member.health().replicas()) {
-        replicasByGroup
-            .computeIfAbsent(replica.group(), _ -> new TreeMap<>())
-            .put(member.id(), replica);
-      }
-    }
+    this.settings = state.placementSettings();
   }
 
   private static boolean leads(Map.Entry<NodeId, Replica> replica) {
@@ -48,36 +46,52 @@ final class ViewBuilder {
   }
 
   ClusterView build(NodeId observer, Instant now, Catalogue catalogue, int ownVoters) {
+    Supplier<List<GroupView>> groups =
+        Suppliers.memoize(() -> catalogue.groups().stream().map(this::group).toList())::get;
     return new ClusterView(
         observer,
         now,
         members,
-        catalogue.groups().stream().map(this::group).toList(),
+        new AbstractList<>() {
+          @Override
+          public GroupView get(int index) {
+            return groups.get().get(index);
+          }
+
+          @Override
+          public int size() {
+            return groups.get().size();
+          }
+        },
         state.alarms(),
         state.archives(),
-        state.placementSettings(),
+        settings,
         ownVoters);
   }
 
   private GroupView group(KeyspaceEntry entry) {
     long number = entry.group();
-    SortedMap<NodeId, Replica> replicas = replicasByGroup.getOrDefault(number, new TreeMap<>());
-    replicas.keySet().removeIf(member -> !entry.placement().isHeldBy(member));
+    SortedMap<NodeId, Replica> replicas = new TreeMap<>();
+    for (MemberFacts member : members) {
+      Replica replica = report.replicaHealth(number, member.id());
+      if (replica != null && entry.placement().isHeldBy(member.id())) {
+        replicas.put(member.id(), replica);
+      }
+    }
     List<NodeId> wanted = wantedVoters(entry);
     return new GroupView(
         entry,
         configuration(number, replicas, wanted),
         leader(entry, replicas),
         wanted,
-        (entry.placement().isMoving() || entry.limitsVoters(state.placementSettings()))
-            && report.isHeld(number),
+        (entry.placement().isMoving() || entry.limitsVoters(settings)) && report.isHeld(number),
         report.weight(number),
         replicas,
         facts);
   }
 
   private List<NodeId> wantedVoters(KeyspaceEntry entry) {
-    List<NodeId> chosen = List.copyOf(entry.chosenVoters(state.placementSettings()));
+    List<NodeId> chosen = List.copyOf(entry.chosenVoters(settings));
     return chosen.isEmpty()
         ? members.stream()
             .filter(member -> !member.isLearner())
@@ -92,7 +106,7 @@ final class ViewBuilder {
       long group, Map<NodeId, Replica> replicas, List<NodeId> wanted) {
     List<NodeId> brief = report.voters(group);
     List<NodeId> otherwise = brief.isEmpty() ? wanted : brief;
-    NodeId leader = report.leaders().get(group);
+    NodeId leader = report.leaderOf(group).orElse(null);
     if (leader != null && !replicas.containsKey(leader)) {
       return Configuration.of(brief);
     }
@@ -110,7 +124,7 @@ final class ViewBuilder {
         .filter(ViewBuilder::leads)
         .max(RECENCY)
         .map(Map.Entry::getKey)
-        .or(() -> Optional.ofNullable(report.leaders().get(entry.group())))
+        .or(() -> report.leaderOf(entry.group()))
         .or(() ->
             replicas.values().stream()
                 .flatMap(replica -> replica.leader().stream())

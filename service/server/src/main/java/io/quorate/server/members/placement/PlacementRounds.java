@@ -97,10 +97,16 @@ public final class PlacementRounds {
   public void reconcile(ClusterVersion version) {
     long now = scheduler.nanoTime();
     if (seenCatalogue != state.catalogue() || seenSettings != state.placementSettings()) {
+      // New keyspaces need no move, and may come by the thousand.
+      if (!usesPlacement
+          || seenSettings != state.placementSettings()
+          || state.catalogue().changesSince(seenCatalogue).stream()
+              .anyMatch(change -> change.before() != null)) {
+        nextRoundNanos = now;
+      }
       seenCatalogue = state.catalogue();
       seenSettings = state.placementSettings();
       usesPlacement = state.usesPlacement();
-      nextRoundNanos = now;
       rest = null;
     }
     int earlierOwnVoters = ownVoters;

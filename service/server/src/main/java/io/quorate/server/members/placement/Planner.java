@@ -136,6 +136,11 @@ public final class Planner {
     return chosen;
   }
 
+  /// Lets later choices count a keyspace that the view lacks.
+  void addEmptyKeyspace(Set<NodeId> holders) {
+    holders.forEach(member -> loads.merge(member, 1.0, Double::sum));
+  }
+
   /// The next step of one group of the view. Moves for space and balance are left to [#next].
   public NextStep stepFor(GroupView given) {
     if (!given.isLed()) {

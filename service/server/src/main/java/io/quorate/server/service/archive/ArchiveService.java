@@ -1,12 +1,11 @@
 package io.quorate.server.service.archive;
 
-import com.google.common.hash.Hashing;
-import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.quorate.api.archive.ArchiveStatus;
 import io.quorate.api.archive.ArchivesGrpc;
 import io.quorate.api.archive.ClusterDescription;
 import io.quorate.api.archive.ClusterSettings;
+import io.quorate.api.archive.DescribeClusterRequest;
 import io.quorate.api.archive.ForgetArchiveRequest;
 import io.quorate.api.archive.ForgetArchiveResponse;
 import io.quorate.api.archive.ListArchivesResponse;
@@ -34,6 +33,8 @@ import io.quorate.server.cluster.ArchiveList;
 import io.quorate.server.cluster.ClusterAnswer;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.members.facts.MemberPoll;
+import io.quorate.server.members.facts.PlacementReport;
 import io.quorate.server.service.backup.ArchivedSettings;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,6 +51,8 @@ public record ArchiveService(
     ClusterState state,
     Group<ClusterState, ClusterAnswer> cluster,
     InstantSource clock,
+    MemberPoll poll,
+    SettingsHash settingsHash,
     Executor threads) {
   private static final int LOCATION_LENGTH_MAX = 2000;
   private static final int REPORT_BYTES_MAX = 512 << 10;
@@ -69,7 +72,7 @@ public record ArchiveService(
             _ -> Repeat.ALWAYS,
             Audit.never(),
             List.of(),
-            Handler.atMember((_, call) -> withPresentState(call, () -> call.answer(describe())))),
+            Handler.atMember(this::describe)),
         new ApiMethod<>(
             ArchivesGrpc.getReadSettingsMethod(),
             Reach.CLUSTER,
@@ -124,7 +127,17 @@ public record ArchiveService(
                 }));
   }
 
-  private ClusterDescription describe() {
+  private void describe(DescribeClusterRequest request, Reply<ClusterDescription> call) {
+    Consumer<PlacementReport> answer =
+        report -> withPresentState(call, () -> call.answer(description(report)));
+    if (request.getWithRestMarks()) {
+      poll.ask(answer);
+    } else {
+      answer.accept(PlacementReport.NONE);
+    }
+  }
+
+  private ClusterDescription description(PlacementReport report) {
     ClusterDescription.Builder description =
         ClusterDescription.newBuilder()
             .setClusterId(clusterId)
@@ -136,12 +149,11 @@ public record ArchiveService(
         .forEach(each -> description.putReportedPoints(each.archiveId(), each.number()));
 
     for (KeyspaceEntry entry : state.catalogue().entries()) {
-      description.addKeyspacesBuilder().setName(entry.name()).setGroup(entry.group());
+      var keyspace =
+          description.addKeyspacesBuilder().setName(entry.name()).setGroup(entry.group());
+      report.restMark(entry.group()).ifPresent(keyspace::setRestMark);
     }
-    byte[] settings = ArchivedSettings.of(state).toByteArray();
-    return description
-        .setSettingsHash(ByteString.copyFrom(Hashing.sha256().hashBytes(settings).asBytes()))
-        .build();
+    return description.setSettingsHash(settingsHash.of(state)).build();
   }
 
   private Requests<ReadSettingsRequest> readSettings(Answers<ClusterSettings> client) {

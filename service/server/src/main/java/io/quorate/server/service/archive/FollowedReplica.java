@@ -34,6 +34,12 @@ final class FollowedReplica {
   private final long firstMark;
 
   private long expiresAt;
+  private long keepNanos;
+  private long archivedRevision;
+
+  /// Whether the archive has all changes, as of the last call or maintenance.
+  private boolean rests;
+
   private @Nullable Runnable endHold;
 
   FollowedReplica(Keyspace keyspace, KvStore store, Scheduler scheduler) {
@@ -53,7 +59,10 @@ final class FollowedReplica {
   KeyspacePosition position(ReadPositionRequest request) {
     long keepMillis =
         Math.min(Integer.toUnsignedLong(request.getKeepMillis()), KEEP_MAX.toMillis());
-    expiresAt = scheduler.nanoTime() + Duration.ofMillis(keepMillis).toNanos();
+    keepNanos = Duration.ofMillis(keepMillis).toNanos();
+    expiresAt = scheduler.nanoTime() + keepNanos;
+    archivedRevision = request.getArchivedRevision();
+    rests = archivedRevision == store.revision();
     if (!reader.keepAfter(request.getArchivedRevision())) {
       warnOfLoss(keyspace, request.getArchive(), request.getArchivedRevision());
     }
@@ -114,6 +123,14 @@ final class FollowedReplica {
   /// @return whether the archiver may come back
   boolean maintain() {
     reader.keepLast(STATES_MAX);
+    if (rests) {
+      expiresAt = scheduler.nanoTime() + keepNanos;
+      rests = keyspace.changes().revision() == archivedRevision && reader.states().size() == 1;
+    }
     return isCurrent() && scheduler.nanoTime() - expiresAt < 0;
+  }
+
+  boolean rests() {
+    return rests;
   }
 }

@@ -31,11 +31,8 @@ import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.LongRead;
 import io.quorate.server.service.archive.ArchivePages.Scanned;
 import io.quorate.transaction.Scheduler;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
@@ -43,21 +40,22 @@ import java.util.function.Supplier;
 
 /// The calls of Quorate's `Archives` service that read one keyspace, at one of its replicas.
 public final class ReplicaReads {
-  private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(2);
-
-  private record Key(long group, String archive) {}
 
   private final KeyspaceSelector selector;
   private final ClusterState state;
   private final Scheduler scheduler;
   private final Executor threads;
 
-  /// Owned by the node's thread. While it is empty, there is no timer.
-  private final Map<Key, FollowedReplica> followed = new HashMap<>();
+  private final FollowedReplicas followed;
 
   /// @param threads read versions, which may be in files
   public ReplicaReads(
-      KeyspaceSelector selector, ClusterState state, Scheduler scheduler, Executor threads) {
+      KeyspaceSelector selector,
+      ClusterState state,
+      Scheduler scheduler,
+      FollowedReplicas followed,
+      Executor threads) {
+    this.followed = followed;
     this.selector = selector;
     this.state = state;
     this.scheduler = scheduler;
@@ -111,7 +109,7 @@ public final class ReplicaReads {
         .read(
             Consistency.LINEARIZABLE,
             store -> {
-              FollowedReplica replica = follow(keyspace, store, request.getArchive());
+              FollowedReplica replica = followed.follow(keyspace, store, request.getArchive());
               Optional<RangeSize> size = store.sizeInMemory();
               return new Read(
                   replica,
@@ -140,25 +138,6 @@ public final class ReplicaReads {
         .build();
   }
 
-  private FollowedReplica follow(Keyspace keyspace, KvStore store, String archive) {
-    if (followed.isEmpty()) {
-      scheduler.schedule(MAINTENANCE_INTERVAL, this::maintain);
-    }
-    return followed.compute(
-        new Key(keyspace.entry().group(), archive),
-        (_, known) ->
-            known != null && known.isCurrent()
-                ? known
-                : new FollowedReplica(keyspace, store, scheduler));
-  }
-
-  private void maintain() {
-    followed.values().removeIf(replica -> !replica.maintain());
-    if (!followed.isEmpty()) {
-      scheduler.schedule(MAINTENANCE_INTERVAL, this::maintain);
-    }
-  }
-
   private Requests<ReadChangesRequest> readChanges(Keyspace keyspace, Answers<ArchivePage> client) {
     return new ResponseStream<>(client, threads) {
       @Override
@@ -174,7 +153,7 @@ public final class ReplicaReads {
                   store -> store.revision() >= last,
                   (store, _) ->
                       new ChangesBetween(
-                          states(new Key(request.getGroup(), request.getArchive()), store),
+                          states(keyspace, request.getArchive(), store),
                           request.getAfterRevision(),
                           last,
                           () ->
@@ -186,12 +165,9 @@ public final class ReplicaReads {
     };
   }
 
-  private List<Changes> states(Key key, KvStore store) {
-    FollowedReplica replica = followed.get(key);
+  private List<Changes> states(Keyspace keyspace, String archive, KvStore store) {
     List<Changes> states = new ArrayList<>();
-    if (replica != null && replica.isCurrent()) {
-      states.addAll(replica.keptStates());
-    }
+    followed.find(keyspace, archive).ifPresent(replica -> states.addAll(replica.keptStates()));
     states.add(store.changes());
     return states;
   }

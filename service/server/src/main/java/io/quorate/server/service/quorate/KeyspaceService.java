@@ -127,7 +127,14 @@ public final class KeyspaceService {
             reply,
             entry ->
                 reply.answer(CreateKeyspaceResponse.newBuilder().setKeyspace(info(entry)).build()));
-    Runnable creation = () -> keyspaces.changes().create(name, chosen, settings, answered);
+    Runnable creation =
+        () ->
+            new HeapCheck(state, poll)
+                .ifFits(
+                    name,
+                    settings,
+                    reply,
+                    () -> keyspaces.changes().create(name, chosen, settings, answered));
     if (TaggedSettings.NONE.after(settings).hasOnlyQuota()) {
       creation.run();
     } else {
@@ -229,9 +236,9 @@ public final class KeyspaceService {
                 entries -> {
                   List<KeyspaceInfo> listed =
                       entries.stream()
+                          .filter(
+                              entry -> !scope.isConfined() || entry.name().equals(scope.keyspace()))
                           .map(this::info)
-                          .filter(info ->
-                              !scope.isConfined() || info.getName().equals(scope.keyspace()))
                           .toList();
                   addRemoteSizes(
                       listed,

@@ -30,10 +30,12 @@ import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.Quota;
+import io.quorate.server.cluster.TaggedSettings;
 import io.quorate.server.cluster.TimelineCommand;
 import io.quorate.server.flags.AuditOptions.Topic;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.members.facts.HealthChecks;
+import io.quorate.server.members.facts.MemberPoll;
 import io.quorate.server.members.placement.Planner;
 import io.quorate.server.members.placement.RestoreSize;
 import io.quorate.server.service.backup.KeyspaceUpload;
@@ -51,12 +53,15 @@ public final class RestoreService {
   private final Participants participants;
   private final ClusterState state;
   private final HealthChecks health;
+  private final HeapCheck heaps;
 
   public RestoreService(
       HostedKeyspaces keyspaces,
       Participants participants,
       ClusterState state,
-      HealthChecks health) {
+      HealthChecks health,
+      MemberPoll poll) {
+    this.heaps = new HeapCheck(state, poll);
     this.keyspaces = keyspaces;
     this.participants = participants;
     this.state = state;
@@ -107,7 +112,8 @@ public final class RestoreService {
     if (isOfCluster || request.getZnodes()) {
       checks.requireTags();
     }
-    checks.ifAllowed(reply, () -> replace(request, reply));
+    checks.ifAllowed(
+        reply, () -> heaps.ifFits(name, TaggedSettings.NONE, reply, () -> replace(request, reply)));
   }
 
   /// A backup without keys fits any keyspace.

@@ -143,13 +143,17 @@ public final class TestViews {
 
   /// A poll in which member 1 leads a group of this size, and member 2 fetches it.
   public static PlacementReport fetching(long group, long bytes, long fetchedBytes) {
-    var source = new MemberReport.Replica(group, 1, true, 1, List.of(new NodeId(1)), bytes, 0, 0);
-    var target = new MemberReport.Replica(group, 1, false, 0, List.of(), 0, 0, fetchedBytes);
+    var source =
+        new MemberReport.Replica(
+            group, 1, true, 1, List.of(new NodeId(1)), bytes, 0, 0, MemberReport.Rest.NONE);
+    var target =
+        new MemberReport.Replica(
+            group, 1, false, 0, List.of(), 0, 0, fetchedBytes, MemberReport.Rest.NONE);
     return new PlacementReport(
         Map.of(
             new NodeId(1),
-            new MemberReport(true, List.of(source)),
+            MemberReplicas.of(new MemberReport(true, List.of(source))),
             new NodeId(2),
-            new MemberReport(true, List.of(target))));
+            MemberReplicas.of(new MemberReport(true, List.of(target)))));
   }
 }
