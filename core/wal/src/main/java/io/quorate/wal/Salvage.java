@@ -2,8 +2,10 @@ package io.quorate.wal;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 
 /// Reads every valid record of a damaged log. That works because a batch header can be verified
 /// without the batches before it, and without the header of its segment.
@@ -45,18 +47,23 @@ final class Salvage {
       from = header.start().offset() + Long.BYTES;
       switch (reader.decode(header)) {
         case BatchFormat.Decoded.Valid(var records, _) -> {
-          visit(records, number, visitor);
+          ByteBuffer batch = reader.bytes(header.start().offset(), header.length());
+          List<RecordLocation> locations = new ArrayList<>();
+          BatchFormat.locate(batch, batch.position(), header.start(), locations);
+          visit(records, locations::get, visitor);
           from = header.end().offset();
         }
-        case BatchFormat.Decoded.Invalid(_, _, var left) -> visit(left, number, visitor);
+        case BatchFormat.Decoded.Invalid(_, _, var left) ->
+            visit(left, _ -> RecordLocation.somewhereIn(number), visitor);
       }
     }
   }
 
-  private static void visit(List<LogRecord> records, long number, RecordVisitor visitor) {
-    for (LogRecord record : records) {
-      visitor.visit(
-          RecordLocation.somewhereIn(number), record.type(), record.group(), record.content());
+  private static void visit(
+      List<LogRecord> records, IntFunction<RecordLocation> location, RecordVisitor visitor) {
+    for (int i = 0; i < records.size(); i++) {
+      LogRecord record = records.get(i);
+      visitor.visit(location.apply(i), record.type(), record.group(), record.content());
     }
   }
 

@@ -109,7 +109,7 @@ final class Peer implements FollowerProgress {
   /// Checks for losses while the node has not acknowledged everything.
   @Override
   public void heartbeatSent(long sentRound) {
-    if (match() < next - 1) {
+    if (awaitsRead || match() < next - 1) {
       long checkRound = sentRound + 1;
       paxos.send(id, new Heartbeat(paxos.promised(), checkRound, paxos.learner().chosen()));
       if (lossCheck.isEmpty()) {

@@ -10,6 +10,7 @@ import io.quorate.runtime.log.NodeLog;
 import io.quorate.runtime.log.ReplayBudget;
 import io.quorate.runtime.log.Writes;
 import io.quorate.runtime.peer.ClusterUpgrade;
+import io.quorate.runtime.peer.KnownPeers;
 import io.quorate.runtime.peer.NodeHeartbeats;
 import io.quorate.runtime.peer.Peers;
 import io.quorate.runtime.port.NodeContext;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Limits the length of a node's log, and what a start has to apply of it. All groups write into
 /// one log, so the group that needs the oldest segment decides which segments stay.
@@ -62,6 +64,7 @@ final class LogCompaction {
   private final ReplayBudget replay;
   private final NodeContext context;
   private final NodeHeartbeats heartbeats;
+  private final KnownPeers knownPeers;
   private final ClusterUpgrade upgrade;
   private final RegisterGroups registers;
   private final Introductions introductions;
@@ -76,11 +79,14 @@ final class LogCompaction {
 
   private final Set<NodeId> disconnected = new HashSet<>();
 
+  /// The members that were away when the present segment began. They may still be catching up.
+  private Set<NodeId> awayAtLastSegment = Set.of();
+
   /// Whether a log is being read for its copy, or copies are on their way to the disk.
   private boolean areCopiesUnderWay;
 
   private long copiedBytes;
-  private boolean hasCopied;
+  private boolean mayDropSegments;
 
   /// The log's segment when its length was last checked.
   private long segmentSeen;
@@ -110,6 +116,7 @@ final class LogCompaction {
     this.entryMemory = log.entryMemory();
     this.replay = log.replay();
     this.context = context;
+    this.knownPeers = peers.knownPeers();
     this.heartbeats = peers.heartbeats();
     this.upgrade = peers.upgrade();
     this.replicas = replicas;
@@ -142,8 +149,8 @@ final class LogCompaction {
       Map.Entry<Replica<?, ?>, Long> next = toMove.pollFirstEntry();
       moveOn(next.getKey(), next.getValue());
     }
-    if (hasCopied && !areCopiesUnderWay) {
-      hasCopied = false;
+    if (mayDropSegments) {
+      mayDropSegments = false;
       dropUnneededSegments();
     }
   }
@@ -195,6 +202,8 @@ final class LogCompaction {
         }
       }
     }
+    awayAtLastSegment =
+        knownPeers.members().stream().filter(this::isAway).collect(Collectors.toSet());
     boolean hasOtherRecords = !registers.isEmpty() || !recovery.coordinator().isEmpty();
     if (hasOtherRecords && segment - droppedBefore >= segmentsMax) {
       dropUnneededSegments(); // no snapshot will lead to it
@@ -212,7 +221,15 @@ final class LogCompaction {
   /// A follower does not know what the others lack, but it may lead when an absent member returns.
   private boolean hasMemberBehind(Replica<?, ?> replica, long segment) {
     return replica.members().stream()
-        .anyMatch(member -> isAway(member) || replica.retention().isBehind(member, segment));
+        .anyMatch(member ->
+            isAway(member)
+                || awayAtLastSegment.contains(member)
+                || replica.retention().isBehind(member, segment));
+  }
+
+  /// Whether the log keeps entries for a member that is away.
+  boolean awaitsMember() {
+    return knownPeers.members().stream().anyMatch(this::isAway) && hasSpareSpace();
   }
 
   private boolean isAway(NodeId member) {
@@ -282,8 +299,13 @@ final class LogCompaction {
     });
   }
 
+  /// A replica needs less of the log. Thousands may in one run, which looks at the segments once.
+  void logShortened() {
+    mayDropSegments = true;
+  }
+
   private void copied(long bytes) {
-    hasCopied = true;
+    logShortened();
     copiedBytes += bytes;
     if (copiedBytes >= COPIED_BYTES_PER_BATCH && writes.hasBatch()) {
       copiedBytes = 0;

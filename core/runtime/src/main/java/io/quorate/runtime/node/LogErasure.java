@@ -38,6 +38,9 @@ final class LogErasure {
   /// How long a round leaves their entries to followers that restart or lag.
   private static final long FOLLOWER_NANOS_MAX = Duration.ofMinutes(1).toNanos();
 
+  /// How long a round that nobody waits for is postponed while a member is away.
+  private static final long ABSENCE_NANOS_MAX = Duration.ofMinutes(10).toNanos();
+
   private static final Duration INTERVAL = Duration.ofSeconds(30);
   private static final long POLL_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long RETRY_NANOS_MAX = Duration.ofMinutes(1).toNanos();
@@ -62,6 +65,7 @@ final class LogErasure {
   private long ofFormerReplicas;
 
   private boolean hasRun;
+  private boolean isRequested;
   private long nextRoundAt = NEVER;
 
   // Of the round under way.
@@ -97,6 +101,7 @@ final class LogErasure {
 
   /// Returns a round that begins after this call, as soon as possible.
   long request() {
+    isRequested = true;
     nextRoundAt = context.now();
     retryAt = Math.min(retryAt, context.now() + POLL_NANOS);
     return begun + 1;
@@ -124,16 +129,27 @@ final class LogErasure {
       proceed(now);
     } else if (now < nextRoundAt) {
       return nextRoundAt;
-    } else if (limit.allows(now)) {
+    } else if (!isPostponed(now) && limit.allows(now)) {
       begin(now);
     }
     return now + POLL_NANOS;
+  }
+
+  private boolean isPostponed(long now) {
+    if (isRequested || now - nextRoundAt >= ABSENCE_NANOS_MAX) {
+      return false;
+    }
+    if (now >= retryAt && compaction.awaitsMember()) {
+      retryAt = now + FOLLOWER_NANOS_MAX;
+    }
+    return now < retryAt;
   }
 
   /// Records that are on their way to the disk may have the data, too.
   private void begin(long now) {
     limit.take(now);
     begun++;
+    isRequested = false;
     nextRoundAt = NEVER;
     begunAt = now;
     retryAt = now;

@@ -501,7 +501,7 @@ public final class Node {
       Engine.Status after = replica.step(now());
       commitIndexes.stepped(replica, before, after);
       if (after.baseIndex() > before.baseIndex()) {
-        compaction.dropUnneededSegments();
+        compaction.logShortened();
       }
     }
   }

@@ -132,10 +132,13 @@ public sealed interface Storage {
     try {
       if (damaged.isEmpty()) {
         RecoveredState recovery = RecoveredState.from(store, heldBytes);
+        FormerEntries former = new FormerEntries(disk, Runtime.getRuntime().maxMemory() / 4);
         RecordVisitor replay =
             (location, type, group, content) -> {
               LogRecord record = new LogRecord(type, group, content);
-              recovery.replay(location, record);
+              if (sound.containsKey(group) || !former.contains(location, record)) {
+                recovery.replay(location, record);
+              }
               replayed.accept(record);
             };
         OpenedLog opened = openLog(disk, identity, options, replay);
