@@ -77,7 +77,7 @@ final class LogCompaction {
   /// The replicas that need too old a segment, each with the first one that it may keep.
   private final SequencedMap<Replica<?, ?>, Long> toMove = new LinkedHashMap<>();
 
-  private final Set<NodeId> disconnected = new HashSet<>();
+  private final Set<NodeId> connected = new HashSet<>();
 
   /// The members that were away when the present segment began. They may still be catching up.
   private Set<NodeId> awayAtLastSegment = Set.of();
@@ -126,7 +126,7 @@ final class LogCompaction {
   }
 
   void setConnected(NodeId peer, boolean isConnected) {
-    var _ = isConnected ? disconnected.remove(peer) : disconnected.add(peer);
+    var _ = isConnected ? connected.add(peer) : connected.remove(peer);
   }
 
   /// Checks the limits.
@@ -234,7 +234,9 @@ final class LogCompaction {
 
   private boolean isAway(NodeId member) {
     return heartbeats.isSilent(member)
-        || (disconnected.contains(member) && !heartbeats.wasHeardLately(member, context.now()));
+        || (!member.equals(context.self())
+            && !connected.contains(member)
+            && !heartbeats.wasHeardLately(member, context.now()));
   }
 
   /// Makes the groups leave the segments before this durable one, except for those that a member is
