@@ -12,7 +12,9 @@ import io.quorate.protocol.walk.Rebuild;
 import io.quorate.protocol.walk.Rules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
@@ -116,9 +118,22 @@ final class PaxosWalk implements Rules {
   }
 
   @Override
+  public Write read(List<Write> writes, long first, long last) {
+    Map<Long, Accepted> found = new TreeMap<>();
+    for (Write write : writes) {
+      for (Accepted each : ((MultiPaxosWrite) write).accepted()) {
+        if (first <= each.slot() && each.slot() <= last) {
+          found.put(each.slot(), each);
+        }
+      }
+    }
+    return MultiPaxosWrite.of(List.copyOf(found.values()));
+  }
+
+  @Override
   public void drop(Disk disk, Engine engine) {
     MultiPaxos paxos = (MultiPaxos) engine;
-    ((PaxosDisk) disk).drop(paxos.slots().base(), paxos.checkpoint());
+    ((PaxosDisk) disk).drop(paxos.learner().base(), paxos.checkpoint());
   }
 
   @Override

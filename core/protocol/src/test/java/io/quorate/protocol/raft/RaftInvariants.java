@@ -78,7 +78,7 @@ final class RaftInvariants {
 
   /// If two logs contain an entry with the same index and term, they are identical up to it.
   private void checkLogMatching(Raft raft) {
-    EntryId previous = raft.log().base();
+    EntryId previous = raft.log().idAt(raft.evictedIndex());
     for (Entry entry : raft.log().from(previous.index() + 1, Long.MAX_VALUE)) {
       Placed placed = new Placed(previous, entry.content());
       Placed other = entries.putIfAbsent(entry.id(), placed);
@@ -93,7 +93,7 @@ final class RaftInvariants {
   /// Of the configurations in a log only the last may be committed nowhere (§6).
   private void checkOneChangeAtATime(Raft raft) {
     List<Entry> changes =
-        raft.log().from(raft.log().base().index() + 1, Long.MAX_VALUE).stream()
+        raft.log().from(raft.evictedIndex() + 1, Long.MAX_VALUE).stream()
             .filter(entry -> entry.content() instanceof Content.Membership)
             .toList();
     if (changes.size() > 1) {

@@ -11,8 +11,10 @@ import io.quorate.protocol.walk.RandomWalk;
 import io.quorate.protocol.walk.Rebuild;
 import io.quorate.protocol.walk.Rules;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /// Raft's part in a random walk.
@@ -87,6 +89,19 @@ final class RaftWalk implements Rules {
   @Override
   public boolean isDurable(Engine engine, long index) {
     return index <= ((Raft) engine).log().durable();
+  }
+
+  @Override
+  public Write read(List<Write> writes, long first, long last) {
+    Map<Long, Entry> found = new TreeMap<>();
+    for (Write write : writes) {
+      for (Entry each : ((RaftWrite) write).entries()) {
+        if (first <= each.index() && each.index() <= last) {
+          found.put(each.index(), each);
+        }
+      }
+    }
+    return new RaftWrite(Optional.empty(), Optional.empty(), List.copyOf(found.values()));
   }
 
   @Override

@@ -32,9 +32,10 @@ import java.util.stream.LongStream;
 
 /// A few servers, their disks, and the messages between them, with random events. A message arrives
 /// in any order, twice or never. Writes become durable one by one or together, and their
-/// completions arrive much later. Timers expire late. Servers crash at any moment and keep a part
-/// of an unfinished write. All of this is far more frequent than in a real cluster, so that rare
-/// combinations become common. The invariants are in [Decisions] and in the protocol's [Rules].
+/// completions arrive much later. Timers expire late. Reads of evicted entries end late, twice or
+/// never. Servers crash at any moment and keep a part of an unfinished write. All of this is far
+/// more frequent than in a real cluster, so that rare combinations become common. The invariants
+/// are in [Decisions] and in the protocol's [Rules].
 public final class RandomWalk {
   /// Small limits, so that logs contain many cases.
   public static final Duration ELECTION_TIMEOUT = Duration.ofMillis(100);
@@ -62,8 +63,9 @@ public final class RandomWalk {
       double writes,
       double requests,
       double snapshots,
+      double evictions,
       double changes) {
-    static final Mood NONE = new Mood(0, 0, 0, 0, 0, 0, 0, 0, 0);
+    static final Mood NONE = new Mood(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     /// Members change in every other walk, with fewer faults, since otherwise no leader would last
     /// long enough, and in all walks with lost disks.
@@ -79,6 +81,7 @@ public final class RandomWalk {
           random.nextDouble(0.1, 0.9),
           random.nextDouble(0.02, 0.3),
           random.nextDouble(0.1),
+          random.nextBoolean() ? random.nextDouble() : 0,
           changing ? random.nextDouble(0.4) : 0);
     }
   }
@@ -101,6 +104,12 @@ public final class RandomWalk {
     /// Writes that are not durable yet.
     final ArrayDeque<Effect.Persist> writing = new ArrayDeque<>();
 
+    /// All durable writes, in order.
+    final List<Write> written = new ArrayList<>();
+
+    /// Evicted entries that were read, and that the engine has not received yet.
+    final List<Input.EntriesRead> reading = new ArrayList<>();
+
     /// The last durable write; the server may not know of its completion yet.
     long completed;
 
@@ -122,6 +131,11 @@ public final class RandomWalk {
       this.id = id;
       this.disk = disk;
       this.clockPerMille = clockPerMille;
+    }
+
+    void store(Write write) {
+      disk.write(write);
+      written.add(write);
     }
 
     long clock(long worldTime) {
@@ -153,6 +167,7 @@ public final class RandomWalk {
   private long now;
   private long commands;
   private long installed;
+  private long logReads;
   private long changes;
   private long readsByLease;
   private long quiescences;
@@ -226,6 +241,9 @@ public final class RandomWalk {
       happenAtOnceTo(server);
     }
     step(server);
+    if (random.nextDouble() < mood.evictions) {
+      evict(server);
+    }
   }
 
   private void happenAtOnceTo(Server server) {
@@ -255,6 +273,9 @@ public final class RandomWalk {
       } else {
         change(server);
       }
+    }
+    if (!server.reading.isEmpty() && random.nextDouble() < mood.writes) {
+      endRead(server);
     }
     deliver(server);
   }
@@ -388,6 +409,45 @@ public final class RandomWalk {
         });
   }
 
+  // ---- evicted entries
+
+  /// Often asks for more than is committed or durable. The disk must have what leaves the memory.
+  private void evict(Server server) {
+    Engine engine = server.engine.orElseThrow();
+    long first = engine.evictedIndex() + 1;
+    Write inMemory = engine.retainedLog();
+    engine.evict(first + random.nextInt(10));
+    long last = engine.evictedIndex();
+    if (last >= first) {
+      Write evicted = rules.read(List.of(inMemory), first, last);
+      InvariantViolation.unless(
+          last <= engine.status().commitIndex()
+              && evicted.equals(rules.read(server.written, first, last)),
+          "%s has evicted %s too early",
+          engine.status(),
+          evicted);
+    }
+  }
+
+  private void beginRead(Server server, NodeId member, long first) {
+    Engine engine = server.engine.orElseThrow();
+    if (first > engine.status().baseIndex()) {
+      long last = Math.min(engine.evictedIndex(), first + random.nextInt(8));
+      server.reading.add(new Input.EntriesRead(member, rules.read(server.written, first, last)));
+      logReads++;
+    }
+  }
+
+  private void endRead(Server server) {
+    int position = random.nextInt(server.reading.size());
+    if (random.nextDouble() >= mood.loss) {
+      server.inputs.add(server.reading.get(position));
+    }
+    if (random.nextDouble() >= mood.duplication) {
+      server.reading.remove(position);
+    }
+  }
+
   // ---- snapshots
 
   /// Takes a snapshot of a durable state. The log on the disk is cut later, or never.
@@ -399,8 +459,7 @@ public final class RandomWalk {
           .snapshotHead(index)
           .ifPresent(head -> {
             server.disk.snapshot(head);
-            server.inputs.add(
-                new Input.Snapshotted(index, random.nextInt(10)));
+            server.inputs.add(new Input.Snapshotted(index, random.nextInt(10)));
           });
     } else if (random.nextBoolean() && server.writing.isEmpty()) {
       rules.drop(server.disk, engine);
@@ -429,7 +488,7 @@ public final class RandomWalk {
   private void write(Server server, int count) {
     for (int i = 0; i < count && !server.writing.isEmpty(); i++) {
       Effect.Persist persist = server.writing.remove();
-      server.disk.write(persist.write());
+      server.store(persist.write());
       server.completed = persist.number();
       carryOut(server, persist.then());
     }
@@ -445,9 +504,10 @@ public final class RandomWalk {
   private void crash(Server server) {
     for (int kept = random.nextInt(4); kept > 0 && !server.writing.isEmpty(); kept--) {
       Write write = server.writing.remove().write();
-      server.disk.write(kept > 1 || random.nextBoolean() ? write : rules.part(write, random));
+      server.store(kept > 1 || random.nextBoolean() ? write : rules.part(write, random));
     }
     server.writing.clear();
+    server.reading.clear();
     server.timers.clear();
     server.inputs.clear();
     server.completed = 0;
@@ -475,6 +535,7 @@ public final class RandomWalk {
         crash(server);
       }
       server.life++;
+      server.written.clear();
       changes++;
       RequestId request = new RequestId(server.id.value(), changes);
       server.rebuild = Optional.of(new Rebuild(server.id, rules.rebuild().orElseThrow(), request));
@@ -616,6 +677,8 @@ public final class RandomWalk {
           noteDecided(committed);
           server.applied = committed.lastIndex();
         }
+        case Effect.Emit(Event.EntriesNeeded(var member, var first)) ->
+            beginRead(server, member, first);
         case Effect.Emit(Event.SnapshotNeeded needed) -> server.needed = Optional.of(needed);
         case Effect.Emit(Event.SnapshotInstalled(var head)) -> {
           decisions.begins(server.id, head.index());
@@ -689,6 +752,8 @@ public final class RandomWalk {
         write(server, Integer.MAX_VALUE);
         complete(server);
         fetchSnapshotOfLeader(server);
+        server.inputs.addAll(server.reading);
+        server.reading.clear();
         List<Packet> arriving = network.stream().filter(p -> p.to.equals(server.id)).toList();
         network.removeAll(arriving);
         arriving.forEach(p -> server.inputs.add(new Input.Deliver(p.from, p.message)));
@@ -753,6 +818,11 @@ public final class RandomWalk {
   /// How often a server installed a snapshot of another.
   public long installed() {
     return installed;
+  }
+
+  /// How often a server read evicted entries.
+  public long logReads() {
+    return logReads;
   }
 
   /// How often a server took part again after it had lost its disk.

@@ -48,6 +48,9 @@ public interface Rules {
   /// Whether the entry at this index of the engine's log is on its disk.
   boolean isDurable(Engine engine, long index);
 
+  /// The entries from `first` to `last`, each as the last of these writes has it.
+  Write read(List<Write> writes, long first, long last);
+
   /// The disk drops what the engine has dropped. No write is under way.
   void drop(Disk disk, Engine engine);
 

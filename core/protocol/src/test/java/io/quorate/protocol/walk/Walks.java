@@ -25,6 +25,7 @@ public final class Walks {
   private long committed;
   private long reads;
   private long installed;
+  private long logReads;
   private long changes;
   private long joint;
   private long readsByLease;
@@ -75,6 +76,7 @@ public final class Walks {
     readsByLease += walk.readsByLease();
     quiescences += walk.quiescences();
     installed += walk.installed();
+    logReads += walk.logReads();
     rebuilt += walk.rebuilt();
     List<Configuration> decided = walk.decisions().changes();
     changes += decided.size();
@@ -89,6 +91,7 @@ public final class Walks {
       assertThat(committed).as("committed entries").isGreaterThan(10L * walks);
       assertThat(reads).as("confirmed reads").isGreaterThan(walks);
       assertThat(installed).as("snapshots installed").isGreaterThan(walks / 2);
+      assertThat(logReads).as("reads of evicted entries").isGreaterThan(walks / 2);
       assertThat(changes).as("changes of members").isGreaterThan(walks);
     }
     return this;
