@@ -225,6 +225,12 @@ public final class Group<S extends StateMachine<R>, R> {
     return placement.bestFirst(number(), replica.transferCandidates());
   }
 
+  /// Whether this replica is idle and expects no heartbeats. To be called on the node's thread.
+  @API(status = INTERNAL)
+  public boolean isQuiescent() {
+    return replica.isQuiescent();
+  }
+
   /// Begins to transfer the leadership to a voter that has caught up, is as healthy as this node
   /// and leads at least two groups fewer. To be called on the node's thread.
   ///

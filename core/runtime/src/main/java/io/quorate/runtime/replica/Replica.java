@@ -548,6 +548,11 @@ public final class Replica<S extends StateMachine<R>, R> {
     return !leader.isKnown() || leader.is(candidate);
   }
 
+  public boolean isQuiescent() {
+    context.requireNodeThread();
+    return quiescence.isQuiescent();
+  }
+
   public List<NodeId> transferCandidates() {
     context.requireNodeThread();
     return engine.transferCandidates();

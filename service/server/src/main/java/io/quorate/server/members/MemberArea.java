@@ -170,6 +170,7 @@ public final class MemberArea {
   public void reconcile() {
     ClusterVersion version = server.node().clusterVersion();
     progress.reconcile(version);
+    readiness.reconcile();
     membership.reconcile();
     planning.reconcile(version);
     leaders.reconcile(

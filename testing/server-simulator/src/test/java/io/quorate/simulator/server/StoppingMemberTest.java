@@ -2,11 +2,14 @@ package io.quorate.simulator.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.Bytes;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Group;
 import io.quorate.simulator.world.Settings;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +60,40 @@ class StoppingMemberTest {
     cluster.world.advance(Duration.ofSeconds(10));
 
     assertThat(ledGroups()).hasSizeBetween(15, 22);
+  }
+
+  @Test
+  void a_restarted_member_is_ready_only_when_it_has_what_it_missed() {
+    foundWithManyKeyspaces();
+    cluster.kill(cluster.world.machine(3));
+    cluster.world.advance(Duration.ofSeconds(5));
+    Bytes value = Bytes.wrap(new byte[20_000]);
+    for (int i = 0; i < 120; i++) {
+      String name = "tenant-" + i % 60;
+      cluster.await(
+          cluster.begin(
+              cluster.server(1), client -> client.inKeyspace(name).put(Bytes.utf8("k"), value)));
+    }
+    cluster.world.advance(Duration.ofSeconds(5));
+    Map<Long, Long> applied = new TreeMap<>();
+    cluster
+        .server(1)
+        .core()
+        .groups()
+        .forEach(group -> applied.put(group.number(), group.status().appliedIndex()));
+
+    cluster.world.machine(3).start();
+    cluster.world.await(
+        "readiness",
+        Duration.ofSeconds(30),
+        () ->
+            cluster
+                .server(STOPPING)
+                .filter(server -> server.core().unreadiness().isEmpty())
+                .isPresent());
+
+    assertThat(cluster.server(3).core().groups())
+        .allMatch(group -> group.status().appliedIndex() >= applied.get(group.number()));
   }
 
   private void foundWithManyKeyspaces() {

@@ -45,6 +45,7 @@ public final class Readiness {
   private volatile @Nullable Long ledSince;
 
   private final AwaitedRepairs repairs;
+  private final FirstReads firstReads;
 
   public Readiness(
       HostedKeyspaces keyspaces, ClusterState state, Group<?, ?> cluster, LongSupplier now) {
@@ -52,8 +53,16 @@ public final class Readiness {
     this.state = state;
     this.cluster = cluster;
     this.now = now;
-    this.repairs =
-        new AwaitedRepairs(state, this::votersOf, cluster.status().engine().lastIndex() == 0);
+    boolean isNew = cluster.status().engine().lastIndex() == 0;
+    this.repairs = new AwaitedRepairs(state, this::votersOf, isNew);
+    this.firstReads = new FirstReads(keyspaces, cluster, isNew);
+  }
+
+  /// To be called regularly on the node's thread.
+  public void reconcile() {
+    if (!hasTakenPart) {
+      firstReads.reconcile();
+    }
   }
 
   /// The groups in which this server does not vote yet, with advice for the operator. Empty if it
@@ -100,7 +109,9 @@ public final class Readiness {
             CatchUp.INTERVAL,
             () -> {
               List<GroupHealth> behind =
-                  keyspaces.groupHealth().stream().filter(group -> !group.hasJoined()).toList();
+                  keyspaces.groupHealth().stream()
+                      .filter(group -> !group.hasJoined() || !firstReads.isConfirmed(group.group()))
+                      .toList();
               long led =
                   behind.stream()
                       .filter(group -> group.status().engine().leader().isPresent())
@@ -145,6 +156,7 @@ public final class Readiness {
 
   private boolean lacksData(GroupHealth group) {
     return !group.hasCaughtUp()
+        || !firstReads.isConfirmed(group.group())
         || (group.group() == Keyspaces.CLUSTER_GROUP
             && (!keyspaces.followsCatalogue() || !isRegistered()));
   }
