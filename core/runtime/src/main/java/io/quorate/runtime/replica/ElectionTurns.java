@@ -33,8 +33,14 @@ import java.util.TreeSet;
 ///
 /// Owned by the node's thread.
 public final class ElectionTurns {
-  private static final Comparator<Turn> BY_EXPIRY =
-      Comparator.<Turn>comparingLong(turn -> turn.expiredAt).thenComparingLong(turn -> turn.rank);
+  /// So many groups that a node hosts first never wait behind later ones. In a server these are the
+  /// cluster's own groups, without which it does not become ready.
+  private static final int URGENT_GROUPS = 3;
+
+  private static final Comparator<Turn> ORDER =
+      Comparator.<Turn, Boolean>comparing(turn -> !turn.isUrgent)
+          .thenComparingLong(turn -> turn.expiredAt)
+          .thenComparingLong(turn -> turn.rank);
 
   private final NodeId self;
   private final long timeoutNanos;
@@ -47,6 +53,8 @@ public final class ElectionTurns {
 
   /// Whether a group has begun to wait, or a window has got room, since the last run.
   private boolean hasChanged;
+
+  private long hostedCount;
 
   ElectionTurns(NodeContext context) {
     this.self = context.self();
@@ -71,8 +79,7 @@ public final class ElectionTurns {
     }
     hasChanged = false;
     Queue<SortedSet<Turn>> queues =
-        new PriorityQueue<>(
-            Comparator.comparing((SortedSet<Turn> queue) -> queue.first(), BY_EXPIRY));
+        new PriorityQueue<>(Comparator.comparing((SortedSet<Turn> queue) -> queue.first(), ORDER));
     queues.addAll(waiting.values());
     boolean hasBegun = false;
     while (!queues.isEmpty()) {
@@ -123,6 +130,7 @@ public final class ElectionTurns {
     /// do not all campaign for the same groups first. No two groups have the same rank.
     private final long rank;
 
+    private final boolean isUrgent = hostedCount++ < URGENT_GROUPS;
     private boolean isWaiting;
     private long expiredAt;
     private Configuration members = Configuration.UNKNOWN;
@@ -148,7 +156,7 @@ public final class ElectionTurns {
         hasGivenWay = false;
         expiredAt = now;
         members = engine.status().configuration();
-        waiting.computeIfAbsent(members, _ -> new TreeSet<>(BY_EXPIRY)).add(this);
+        waiting.computeIfAbsent(members, _ -> new TreeSet<>(ORDER)).add(this);
         hasChanged = true;
       }
     }

@@ -57,13 +57,19 @@ final class WakeRequests {
 
   /// Asks this peer now, unless the leader is known or the peer gets this node's pre-votes.
   void ask(NodeId peer) {
-    if (leader.isKnown()) {
-      return;
-    }
-    Configuration known = engine.status().configuration();
-    if (!known.isVoter(context.self()) || !known.isVoter(peer)) {
+    if (!leader.isKnown() && getsNoPreVotes(peer)) {
       send(peer);
     }
+  }
+
+  private boolean getsNoPreVotes(NodeId peer) {
+    Configuration known = engine.status().configuration();
+    return !known.isVoter(context.self()) || !known.isVoter(peer);
+  }
+
+  /// Otherwise a timer would only wake each of thousands of groups that wait for their election.
+  private boolean hasPeerToAsk() {
+    return knownPeers.contacted().stream().anyMatch(this::getsNoPreVotes);
   }
 
   private void send(NodeId peer) {
@@ -106,6 +112,9 @@ final class WakeRequests {
   }
 
   long nextDeadline() {
+    if (!leader.isKnown() && !hasPeerToAsk()) {
+      return Long.MAX_VALUE;
+    }
     boolean asks = leader.isKnown() ? !leftBehind().isEmpty() : isPrompted || !isRemoved();
     return asks ? nextAt : Long.MAX_VALUE;
   }

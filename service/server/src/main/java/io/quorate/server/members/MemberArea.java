@@ -74,7 +74,7 @@ public final class MemberArea {
     this.leaders =
         new LeaderBalancer(
             state,
-            keyspaces::all,
+            keyspaces::find,
             visits::layoutVersion,
             server.calls(),
             new LeaderLoads(broadcast("placement.load"), server.node()::now),

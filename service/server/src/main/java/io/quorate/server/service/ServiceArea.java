@@ -267,7 +267,8 @@ public final class ServiceArea implements MetricSource {
         new RestoreService(keyspaces, participants, state, members.health(), members.poll())
             .methods());
     methods.addAll(new KeyspaceService(keyspaces, participants, state, members.poll()).methods());
-    methods.addAll(new PlacementService(keyspaces, state, members.health()).methods());
+    methods.addAll(
+        new PlacementService(keyspaces, state, members.health(), workers.monitoring()).methods());
     methods.addAll(new FindingService(members.health(), workers.monitoring()).methods());
     methods.addAll(
         new ArchiveService(

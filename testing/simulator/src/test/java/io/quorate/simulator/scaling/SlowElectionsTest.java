@@ -48,4 +48,14 @@ class SlowElectionsTest {
     cluster.advance(Duration.ofMillis(1500));
     assertThat(cluster.awaitLeaders(cluster.found(2, 1, 2), Duration.ofMillis(20))).isPresent();
   }
+
+  @ParameterizedTest
+  @EnumSource
+  void the_first_groups_of_the_nodes_do_not_wait_for_the_others(EngineName engine) {
+    SlowCluster cluster = new SlowCluster(engine, 1, 1000, 1000, 1000);
+    List<Integer> groups = cluster.found(1000, 1, 2, 3);
+    cluster.connect();
+    assertThat(cluster.awaitLeaders(groups.subList(0, 3), Duration.ofSeconds(30))).isPresent();
+    assertThat(cluster.leadersElected()).isLessThan(groups.size() / 3);
+  }
 }

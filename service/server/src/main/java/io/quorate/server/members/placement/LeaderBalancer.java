@@ -13,8 +13,8 @@ import io.quorate.server.members.facts.MemberFacts;
 import io.quorate.server.members.facts.PlacementReport;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,8 +22,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /// A server sees the leaders of the keyspaces that it hosts. [PlacementRounds] tells it the others.
 /// A leader that an operator has chosen stays, as do those of the cluster's own groups.
 ///
-/// It looks at all keyspaces only in a round after a change. Used on the node's thread.
+/// It follows the leaders in the visits of their keyspaces. Used on the node's thread.
 public final class LeaderBalancer implements KeyspaceDuty {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderBalancer.class);
   private static final String LEADERS_METHOD = "placement.leaders";
@@ -57,35 +58,37 @@ public final class LeaderBalancer implements KeyspaceDuty {
   private static final int EXCLUDED = Integer.MAX_VALUE;
 
   /// @param movableFrom the first round in which the leadership may be transferred
-  private record Leadership(long epoch, long movableFrom) {}
+  private record Leadership(Keyspace keyspace, long epoch, long movableFrom) {}
 
   private final ClusterState state;
-  private final Supplier<List<Keyspace>> hosted;
+  private final Function<String, Optional<Keyspace>> hosted;
   private final LongSupplier layoutVersion;
   private final MemberCalls calls;
   private final LeaderLoads loads;
   private final Duration electionTimeout;
   private final boolean countsDefault;
   private final SortedMap<Long, Leadership> leaderships = new TreeMap<>();
-  private Map<Long, NodeId> announcedLeaders = Map.of();
+  private final LeaderCounts counts = new LeaderCounts();
+
+  /// The hosted tenants that are not on all members.
+  private final Set<Keyspace> placed = new HashSet<>();
+
   private int announcedChecksum;
   private long announcedInRound;
   private long round;
   private long nextRoundForLoad;
   private boolean canCallMembers;
 
-  // The last survey: what it has seen, the first round that needs another one, and its result.
+  // The layout of the last search for a surplus, or -1 if it is outdated, and its result.
   private long surveyedVersion;
-  private long surveyExpiresIn;
-  private Map<NodeId, Integer> counts = Map.of();
-  private List<Keyspace> surplus = List.of();
-  private boolean hostsAllKeyspaces;
+  private boolean hasSurplus;
+  private long surveyedMembers;
 
   /// @param layoutVersion see [io.quorate.server.keyspace.KeyspaceVisits#layoutVersion]
   /// @param countsDefault whether the leader of the default keyspace should lead one keyspace less
   public LeaderBalancer(
       ClusterState state,
-      Supplier<List<Keyspace>> hosted,
+      Function<String, Optional<Keyspace>> hosted,
       LongSupplier layoutVersion,
       MemberCalls calls,
       LeaderLoads loads,
@@ -101,10 +104,10 @@ public final class LeaderBalancer implements KeyspaceDuty {
     serve(
         LEADERS_METHOD,
         leaders -> {
-          announcedLeaders = leaders;
+          counts.announce(leaders);
           announcedChecksum = PlacementReport.encode(leaders).crc32c();
           announcedInRound = round;
-          surveyExpiresIn = 0;
+          surveyedVersion = -1;
         });
     serve(KEEP_METHOD, chosen -> keep(chosen.keySet()));
   }
@@ -121,18 +124,20 @@ public final class LeaderBalancer implements KeyspaceDuty {
       return;
     }
     round = dueRound;
-    if (!announcedLeaders.isEmpty() && round - announcedInRound > ROUNDS_LED_MIN) {
-      announcedLeaders = Map.of();
+    if (counts.hasAnnouncement() && round - announcedInRound > ROUNDS_LED_MIN) {
+      counts.announce(Map.of());
       announcedChecksum = 0;
-      surveyExpiresIn = 0;
+      surveyedVersion = -1;
     }
-    if (surveyedVersion != layoutVersion.getAsLong() || round >= surveyExpiresIn) {
-      survey();
+    if (surveyedVersion != layoutVersion.getAsLong() || surveyedMembers != state.membersVersion()) {
+      surveyedMembers = state.membersVersion();
+      surveyedVersion = layoutVersion.getAsLong();
+      hasSurplus = surplus(counts.byMember()).findAny().isPresent();
     }
     List<Keyspace> busiest = loads.update(areLoadsKnown);
     if (round >= nextRoundForLoad && busiest.stream().anyMatch(this::transferForLoad)) {
       nextRoundForLoad = round + ROUNDS_LED_MIN; // until the target has sent its new load
-    } else if (!surplus.isEmpty() && (hostsAllKeyspaces || !announcedLeaders.isEmpty())) {
+    } else if (hasSurplus && (placed.isEmpty() || counts.hasAnnouncement())) {
       transferSurplus();
     }
   }
@@ -141,7 +146,8 @@ public final class LeaderBalancer implements KeyspaceDuty {
     Map<NodeId, Integer> busy = countsOfCandidates();
     int own = busy.getOrDefault(calls.self(), 0);
     int begun = 0;
-    for (Keyspace keyspace : surplus) {
+    for (var movable = surplus(busy).filter(this::isMovable).iterator(); movable.hasNext(); ) {
+      Keyspace keyspace = movable.next().keyspace;
       NodeId target = transferForCount(keyspace, busy).orElse(null);
       if (target != null) {
         begun++;
@@ -157,9 +163,7 @@ public final class LeaderBalancer implements KeyspaceDuty {
 
   private boolean transferForLoad(Keyspace keyspace) {
     Leadership leadership = leaderships.get(keyspace.entry().group());
-    if (leadership == null
-        || round < leadership.movableFrom
-        || !keyspace.entry().placement().leaving().isEmpty()) {
+    if (leadership == null || !isMovable(leadership)) {
       return false;
     }
     Map<NodeId, Integer> candidates = countsOfCandidates();
@@ -184,7 +188,7 @@ public final class LeaderBalancer implements KeyspaceDuty {
   /// to it would block writes for an election timeout, so each member that [should not
   /// lead][MemberFacts#canLead] counts as the busiest.
   private Map<NodeId, Integer> countsOfCandidates() {
-    Map<NodeId, Integer> busy = new TreeMap<>(counts);
+    Map<NodeId, Integer> busy = new TreeMap<>(counts.byMember());
     for (Member member : state.members()) {
       NodeId id = new NodeId(member.id());
       if (id.equals(calls.self())) {
@@ -203,27 +207,29 @@ public final class LeaderBalancer implements KeyspaceDuty {
     return busy;
   }
 
-  /// Finds the leaderships that this server should give away.
-  private void survey() {
-    surveyedVersion = layoutVersion.getAsLong();
-    surveyExpiresIn = Long.MAX_VALUE;
-    List<Keyspace> keyspaces = hosted.get();
-    List<Keyspace> balanced = keyspaces.stream().filter(LeaderBalancer::isBalanced).toList();
-    hostsAllKeyspaces = balanced.stream().allMatch(each -> each.entry().placement().isEverywhere());
-    counts = countLeaderships(keyspaces);
-    surplus = updateLeaderships(balanced).stream().filter(this::hasLessBusyVoter).toList();
+  /// The leaderships of this server in keyspaces with a voter that leads at least two fewer.
+  private Stream<Leadership> surplus(Map<NodeId, Integer> busy) {
+    int most = busy.getOrDefault(calls.self(), 0) - 2;
+    List<NodeId> lessBusy =
+        state.memberIds().stream().filter(id -> busy.getOrDefault(id, 0) <= most).toList();
+    return lessBusy.isEmpty()
+        ? Stream.empty()
+        : leaderships.values().stream()
+            .filter(each ->
+                !Collections.disjoint(
+                    each.keyspace.status().engine().configuration().voters(), lessBusy));
   }
 
-  private boolean hasLessBusyVoter(Keyspace keyspace) {
-    int most = counts.getOrDefault(calls.self(), 0) - 2;
-    return keyspace.status().engine().configuration().voters().stream()
-        .anyMatch(voter -> counts.getOrDefault(voter, 0) <= most);
+  private boolean isMovable(Leadership leadership) {
+    return round >= leadership.movableFrom
+        && leadership.keyspace.entry().placement().leaving().isEmpty();
   }
 
   /// Measures the load, and tells the leader that an operator has chosen it.
   @Override
   public void perform(Keyspace keyspace) {
     loads.sample(keyspace);
+    follow(keyspace);
     if (isPending(keyspace)) {
       keyspace
           .requests()
@@ -245,58 +251,50 @@ public final class LeaderBalancer implements KeyspaceDuty {
   @Override
   public void forget(Keyspace keyspace) {
     loads.forget(keyspace);
+    counts.forget(keyspace.entry().group());
+    leaderships.remove(keyspace.entry().group());
+    placed.remove(keyspace);
   }
 
   private static boolean isBalanced(Keyspace keyspace) {
     return keyspace.entry().isTenant();
   }
 
-  /// Returns the keyspaces whose leadership this server may give away.
-  private List<Keyspace> updateLeaderships(List<Keyspace> keyspaces) {
-    Map<Long, Leadership> earlier = new HashMap<>(leaderships);
-    leaderships.clear();
-    List<Keyspace> movable = new ArrayList<>();
-    for (Keyspace keyspace : keyspaces) {
-      Engine.Status status = keyspace.status().engine();
-      if (status.leads()) {
-        Leadership leadership = earlier.get(keyspace.entry().group());
-        if (leadership == null || leadership.epoch != status.epoch()) {
-          leadership = new Leadership(status.epoch(), round + ROUNDS_LED_MIN);
-        }
-        leaderships.put(keyspace.entry().group(), leadership);
-        if (round < leadership.movableFrom) {
-          surveyExpiresIn = Math.min(surveyExpiresIn, leadership.movableFrom);
-        } else if (keyspace.entry().placement().leaving().isEmpty()) {
-          movable.add(keyspace);
-        }
-      }
+  private void follow(Keyspace keyspace) {
+    long group = keyspace.entry().group();
+    Engine.Status status = keyspace.status().engine();
+    boolean isBalanced = isBalanced(keyspace);
+    if (isBalanced || (countsDefault && keyspace.entry().isDefault())) {
+      status
+          .leader()
+          .ifPresentOrElse(leader -> counts.see(group, leader), () -> counts.forget(group));
+    } else {
+      counts.exclude(group);
     }
-    return movable;
-  }
-
-  private Map<NodeId, Integer> countLeaderships(List<Keyspace> keyspaces) {
-    Map<Long, NodeId> leaders = new HashMap<>(announcedLeaders);
-    for (Keyspace keyspace : keyspaces) {
-      long group = keyspace.entry().group();
-      if (isBalanced(keyspace) || (countsDefault && keyspace.entry().isDefault())) {
-        keyspace.status().engine().leader().ifPresent(leader -> leaders.put(group, leader));
-      } else {
-        leaders.remove(group);
-      }
+    if (isBalanced && !keyspace.entry().placement().isEverywhere()) {
+      placed.add(keyspace);
+    } else {
+      placed.remove(keyspace);
     }
-    Map<NodeId, Integer> led = new TreeMap<>();
-    leaders.values().forEach(leader -> led.merge(leader, 1, Integer::sum));
-    return led;
+    Leadership known = leaderships.get(group);
+    if (!isBalanced || !status.leads()) {
+      leaderships.remove(group);
+    } else if (known == null || known.epoch != status.epoch()) {
+      leaderships.put(group, new Leadership(keyspace, status.epoch(), round + 1 + ROUNDS_LED_MIN));
+    }
   }
 
   private void keep(Set<Long> groups) {
-    surveyExpiresIn = 0;
-    for (Keyspace keyspace : hosted.get()) {
-      if (groups.contains(keyspace.entry().group())) {
-        leaderships.put(
-            keyspace.entry().group(),
-            new Leadership(keyspace.status().engine().epoch(), Long.MAX_VALUE));
-      }
+    for (long group : groups) {
+      state
+          .catalogue()
+          .ofGroup(group)
+          .flatMap(entry -> hosted.apply(entry.name()))
+          .filter(keyspace -> keyspace.entry().group() == group)
+          .ifPresent(keyspace ->
+              leaderships.put(
+                  group,
+                  new Leadership(keyspace, keyspace.status().engine().epoch(), Long.MAX_VALUE)));
     }
   }
 

@@ -11,6 +11,7 @@ import io.quorate.server.cluster.TaggedSettings;
 import io.quorate.server.keyspace.hosting.ReplicaMemory;
 import io.quorate.server.members.facts.MemberPoll;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// Refuses a new keyspace for which too few members have the heap. A member that does not answer is
 /// not known to lack it.
@@ -27,21 +28,8 @@ record HeapCheck(ClusterState state, MemberPoll poll) {
             ? settings.replicas().orElse(state.placementSettings().defaultReplicas())
             : 0;
     poll.ask(report -> {
-      List<Member> holders =
-          state.members().stream()
-              .filter(each ->
-                  replicas == 0
-                      || (!each.learner()
-                          && !state.isDraining(each.id())
-                          && report.isUp(new NodeId(each.id()))))
-              .toList();
-      List<String> full =
-          holders.stream()
-              .filter(each -> report.isHeapFull(new NodeId(each.id())))
-              .map(Member::name)
-              .sorted()
-              .toList();
-      if (full.isEmpty() || (replicas > 0 && holders.size() - full.size() >= replicas)) {
+      List<String> full = obstacles(state, replicas, report::isUp, report::isHeapFull);
+      if (full.isEmpty()) {
         then.run();
       } else {
         reply.fail(
@@ -50,5 +38,23 @@ record HeapCheck(ClusterState state, MemberPoll poll) {
                     .formatted(String.join(", ", full))));
       }
     });
+  }
+
+  /// The names of the members with a full heap, unless the others are enough.
+  ///
+  /// @param replicas 0 for one on every member
+  static List<String> obstacles(
+      ClusterState state, int replicas, Predicate<NodeId> isUp, Predicate<NodeId> isFull) {
+    Predicate<Member> canFound =
+        each -> !each.learner() && !state.isDraining(each.id()) && isUp.test(new NodeId(each.id()));
+    List<Member> holders =
+        replicas == 0 ? state.members() : state.members().stream().filter(canFound).toList();
+    List<String> full =
+        holders.stream()
+            .filter(each -> isFull.test(new NodeId(each.id())))
+            .map(Member::name)
+            .sorted()
+            .toList();
+    return replicas > 0 && holders.size() - full.size() >= replicas ? List.of() : full;
   }
 }

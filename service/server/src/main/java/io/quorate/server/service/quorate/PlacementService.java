@@ -34,6 +34,7 @@ import io.quorate.server.members.facts.HealthChecks;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -44,11 +45,14 @@ public final class PlacementService {
   private final HostedKeyspaces keyspaces;
   private final ClusterState state;
   private final HealthChecks health;
+  private final Executor threads;
 
-  public PlacementService(HostedKeyspaces keyspaces, ClusterState state, HealthChecks health) {
+  public PlacementService(
+      HostedKeyspaces keyspaces, ClusterState state, HealthChecks health, Executor threads) {
     this.keyspaces = keyspaces;
     this.state = state;
     this.health = health;
+    this.threads = threads;
   }
 
   public List<ApiMethod<?, ?>> methods() {
@@ -88,21 +92,27 @@ public final class PlacementService {
       return;
     }
     String name = reply.scope().isConfined() ? reply.scope().keyspace() : request.getKeyspace();
-    health.check(view -> {
-      PlacementResponse.Builder response =
-          PlacementResponse.newBuilder().setPolicy(message(state.placementSettings()));
-      state.members().forEach(member -> response.addMembers(memberMessage(member, view)));
-      for (GroupView group : view.groups()) {
-        if (group.keyspace().filter(each -> name.isEmpty() || each.equals(name)).isPresent()) {
-          response.addKeyspaces(keyspaceMessage(group));
-        }
-      }
-      if (response.getKeyspacesCount() == 0) {
-        reply.fail(KeyspaceSelector.unknown(name));
-      } else {
-        reply.answer(response.build());
-      }
-    });
+    health.check(view ->
+        reply.answerBy(
+            threads,
+            () -> {
+              PlacementResponse.Builder response =
+                  PlacementResponse.newBuilder().setPolicy(message(state.placementSettings()));
+              state.members().forEach(member -> response.addMembers(memberMessage(member, view)));
+              for (GroupView group : view.groups()) {
+                if (group
+                    .keyspace()
+                    .filter(each -> name.isEmpty() || each.equals(name))
+                    .isPresent()) {
+                  response.addKeyspaces(keyspaceMessage(group));
+                }
+              }
+              if (response.getKeyspacesCount() == 0) {
+                reply.fail(KeyspaceSelector.unknown(name));
+              } else {
+                reply.answer(response.build());
+              }
+            }));
   }
 
   private MemberPlacement memberMessage(Member member, ClusterView view) {
