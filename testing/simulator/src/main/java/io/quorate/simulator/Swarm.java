@@ -161,28 +161,23 @@ public record Swarm(
       }
       faults.addAll(following(faults, this.faults, random.next("following faults")));
       switch (random.next("with sequences").nextInt(SEQUENCE_RUNS)) {
-        case 0 -> faults = sequences(random.next("sequences"), size, millis);
-        case 1 -> faults.addAll(sequences(random.next("sequences"), size, millis));
+        case 0 -> faults = sequences(FaultKind.SEQUENCES, random.next("sequences"), size, millis);
+        case 1 ->
+            faults.addAll(sequences(FaultKind.SEQUENCES, random.next("sequences"), size, millis));
         default -> {}
       }
     }
-    return new Scenario(
-        seed,
-        size,
-        count,
-        perSecond,
-        kind,
-        millis,
-        settings.isPresent()
-            ? bounds.withEngine(engine).withAgeOf(seed)
-            : bounds
-                .withEngine(engine)
-                .withAgeOf(seed)
-                .withQuorums(drawn)
-                .withUpgrade(upgrade(random))
-                .withLogMemory(logMemory(random.next("log memory"))),
-        faults,
-        groups);
+    bounds = bounds.withEngine(engine).withAgeOf(seed);
+    if (settings.isEmpty()) {
+      bounds = bounds.withQuorums(drawn).withUpgrade(upgrade(random));
+      SplittableRandom log = random.next("log memory");
+      bounds = bounds.withLog(logMemory(log), log.nextInt(3) == 0);
+      if (this.faults.equals(FaultKind.defaults())
+          && log.nextInt(bounds.sizes().keepsLog() ? 2 : 6) == 0) {
+        faults.addAll(logReads(log, size, millis));
+      }
+    }
+    return new Scenario(seed, size, count, perSecond, kind, millis, bounds, faults, groups);
   }
 
   /// Whole servers. Their clients depend only on the workload. Members change anyway, and a server
@@ -408,13 +403,22 @@ public record Swarm(
     return faults;
   }
 
-  /// Draws [FaultKind#SEQUENCES].
-  private static List<ScheduledFault> sequences(SplittableRandom random, int nodes, long millis) {
+  /// Draws [FaultKind#LOG_READS].
+  private static List<ScheduledFault> logReads(SplittableRandom random, int nodes, long millis) {
+    return sequences(FaultKind.LOG_READS, random, nodes, millis).stream()
+        .map(each ->
+            new ScheduledFault(each.atMicros(), random.nextLong(SEQUENCE_MICROS_MAX), each.fault()))
+        .toList();
+  }
+
+  /// Draws faults that end by themselves.
+  private static List<ScheduledFault> sequences(
+      List<FaultKind> kinds, SplittableRandom random, int nodes, long millis) {
     List<ScheduledFault> faults = new ArrayList<>();
     for (long at = random.nextLong(SEQUENCE_MICROS_MAX);
         at < millis * 1000;
         at += random.nextLong(SEQUENCE_MICROS_MAX)) {
-      FaultKind kind = FaultKind.SEQUENCES.get(random.nextInt(FaultKind.SEQUENCES.size()));
+      FaultKind kind = kinds.get(random.nextInt(kinds.size()));
       faults.add(new ScheduledFault(at, 0, kind.draw(random.split(), nodes, 1)));
     }
     return faults;

@@ -75,6 +75,9 @@ final class DirectedScenarios {
           steady(
               "partition kill slow-link",
               "every 400, keys 1, lasts 500, millis 4000, rate 300, snapshot 1000");
+      case LOG_READ, LOG_READ_FAILED ->
+          steady(
+              "slow-log-reads damaged-record", "every 1000, keeps-log 1, lasts 800, millis 4000");
       case LOG_DISCARDED -> steady("kill-at-snapshot", "every 2000, lasts 1, millis 7000");
       case JOINT_CONFIGURATION_LEFT,
           MEMBERSHIP_ROLLED_BACK,

@@ -2,6 +2,7 @@ package io.quorate.simulator.fault;
 
 import io.quorate.simulator.world.Machine;
 import io.quorate.simulator.world.World;
+import java.time.Duration;
 
 /// Faults of disks (M1.4).
 public sealed interface DiskFault extends Fault {
@@ -117,6 +118,41 @@ public sealed interface DiskFault extends Fault {
 
     @Override
     public void end(World world) {} // the node repairs it
+  }
+
+  /// A node is isolated, so that it lacks evicted entries. All reads of logs are slow.
+  ///
+  /// @param readMicros 0 if they hang until the fault ends
+  record SlowLogReads(int node, int awayMicros, int readMicros) implements DiskFault {
+    @Override
+    public void begin(World world) {
+      Links.isolate(node, awayMicros, world);
+      for (Machine machine : world.machines()) {
+        if (readMicros == 0) {
+          machine.pace().logReads().hang(Long.MAX_VALUE);
+        } else {
+          machine.pace().logReads().slowBy(Duration.ofNanos(readMicros * 1000L));
+        }
+      }
+    }
+
+    @Override
+    public void end(World world) {
+      world.machines().forEach(machine -> machine.pace().logReads().end());
+    }
+  }
+
+  /// A node is isolated, so that it lacks evicted entries. The next read of each log finds an
+  /// altered byte. A start would have to rebuild that disk, so a log stays intact while a quorum
+  /// needs its node.
+  record DamagedRecord(int node, int awayMicros) implements DiskFault {
+    @Override
+    public void begin(World world) {
+      Links.isolate(node, awayMicros, world);
+      for (Machine machine : world.machines()) {
+        machine.faults().damageNextRecord(() -> world.canDecideWithout(machine));
+      }
+    }
   }
 
   /// The node restarts with an empty disk, and must not be accepted as the node that has voted. The

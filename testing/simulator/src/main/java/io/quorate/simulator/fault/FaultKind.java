@@ -98,6 +98,13 @@ public enum FaultKind {
               ? side(random, nodes)
               : shuffled(random, nodes).subList(0, Math.min(3, nodes - 1)))),
   FAILING_SNAPSHOTS((random, nodes, _) -> new ProcessFault.FailingSnapshots(node(random, nodes))),
+  SLOW_LOG_READS((random, nodes, _) ->
+      new DiskFault.SlowLogReads(
+          node(random, nodes),
+          awayMicros(random),
+          random.nextInt(3) == 0 ? 0 : random.nextInt(1000, 300_000))),
+  DAMAGED_RECORD(
+      (random, nodes, _) -> new DiskFault.DamagedRecord(node(random, nodes), awayMicros(random))),
   HUNG_READS(gray(GrayFault.Kind.HUNG_READS)),
   ONE_HUNG_READ(gray(GrayFault.Kind.ONE_HUNG_READ)),
   SLOW_READS(gray(GrayFault.Kind.SLOW_READS)),
@@ -113,6 +120,9 @@ public enum FaultKind {
 
   /// The kinds of the workload `gray`.
   public static final List<FaultKind> GRAY = List.copyOf(EnumSet.range(HUNG_READS, FLOOD));
+
+  /// The kinds that make nodes read their logs, and disturb these reads.
+  public static final List<FaultKind> LOG_READS = List.of(SLOW_LOG_READS, DAMAGED_RECORD);
 
   /// The maximum drift of a clock.
   public static final int DRIFT_PER_MILLE_MAX = 200;
@@ -174,8 +184,8 @@ public enum FaultKind {
           ISOLATE_NEW_LEADERS);
 
   /// Whether it is drawn from all kinds with `--faults all`. Kinds that last long or test a single
-  /// rule are not, nor [#LONG_COMMANDS] and [#SEQUENCES], which a [io.quorate.simulator.Swarm] adds
-  /// on its own.
+  /// rule are not, nor [#LONG_COMMANDS], [#LOG_READS] and [#SEQUENCES], which a
+  /// [io.quorate.simulator.Swarm] adds on its own.
   public boolean isDefault() {
     return this != CRASH_LOOP
         && this != LONG_COMMANDS
@@ -184,6 +194,7 @@ public enum FaultKind {
         && this != MOVE
         && this != FAILING_SNAPSHOTS
         && !GRAY.contains(this)
+        && !LOG_READS.contains(this)
         && !SEQUENCES.contains(this);
   }
 
@@ -221,6 +232,11 @@ public enum FaultKind {
         delayMin,
         delayMin + upTo(random, 100, severity * 20_000),
         random.nextBoolean());
+  }
+
+  /// A leader evicts what a follower lacks when that has been silent for an election timeout.
+  private static int awayMicros(RandomGenerator random) {
+    return random.nextInt(200_000, 400_000 << random.nextInt(4));
   }
 
   private static double maybe(RandomGenerator random, double most) {

@@ -37,4 +37,11 @@ final class Links {
   static List<Link> to(int node, World world) {
     return between((_, to) -> to == node, world);
   }
+
+  /// Cuts all links of a node for this time.
+  static void isolate(int node, int micros, World world) {
+    List<Link> links = around(node, world);
+    links.forEach(world.network()::cut);
+    world.after(micros * 1000L, () -> links.forEach(world.network()::restore));
+  }
 }

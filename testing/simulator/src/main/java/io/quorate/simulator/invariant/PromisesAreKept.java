@@ -49,6 +49,12 @@ final class PromisesAreKept implements Observer.OnSubmit, Observer.OnSend {
           requireAccepted(member, ballot, slot);
         }
       }
+      case MultiPaxosMessage.HeartbeatReply reply -> {
+        // A later slot may end a snapshot that the status does not show yet.
+        if (member.status().filter(status -> reply.held() <= status.commitIndex()).isPresent()) {
+          requireAccepted(member, reply.ballot(), reply.held());
+        }
+      }
       default -> {}
     }
   }

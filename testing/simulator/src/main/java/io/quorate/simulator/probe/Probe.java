@@ -30,6 +30,8 @@ public enum Probe {
   ACCEPTED_OUT_OF_ORDER("a slot is accepted before an earlier one", EngineName.MULTI_PAXOS),
   BALLOT_REJECTED("a proposer is rejected by a higher ballot", EngineName.MULTI_PAXOS),
   FOLLOWER_TOO_FAR_BEHIND("a follower needs entries that the leader has already dropped"),
+  LOG_READ("a node reads evicted entries from its log"),
+  LOG_READ_FAILED("a node cannot read evicted entries from its log"),
   SNAPSHOT_SENT("a node sends a snapshot block to a peer"),
   SNAPSHOT_SENT_BY_FOLLOWER("a follower sends a snapshot block to a peer", EngineName.RAFT),
   SNAPSHOT_UNAVAILABLE("a node does not have a requested snapshot"),

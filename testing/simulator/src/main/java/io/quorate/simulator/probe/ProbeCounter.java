@@ -114,6 +114,11 @@ public final class ProbeCounter
   }
 
   @Override
+  public void onLogRead(Machine machine, boolean hasSucceeded) {
+    reach(hasSucceeded ? Probe.LOG_READ : Probe.LOG_READ_FAILED);
+  }
+
+  @Override
   public void onLogDiscarded(Member member) {
     reach(Probe.LOG_DISCARDED);
   }

@@ -172,6 +172,10 @@ public final class TraceFile {
           && !sizes.has("logMemoryBytes")) {
         sizes.put("logMemoryBytes", 0);
       }
+      if (tree.at("/scenario/settings/sizes") instanceof ObjectNode sizes
+          && !sizes.has("keepsLog")) {
+        sizes.put("keepsLog", false);
+      }
       return MAPPER.treeToValue(tree, type);
     } catch (JacksonException e) {
       Throwable root = e;

@@ -133,7 +133,8 @@ final class BackgroundWork implements Ports.Background {
   }
 
   private boolean mayBlock() {
-    return machine.pace().reads().delaysNext() || machine.pace().syncs().delaysNext();
+    Pace pace = machine.pace();
+    return pace.reads().delaysNext() || pace.logReads().delaysNext() || pace.syncs().delaysNext();
   }
 
   /// Suspends the running task inside of a disk operation. The tasks of the log go on, because they
@@ -145,6 +146,13 @@ final class BackgroundWork implements Ports.Background {
       delay.afterOperation(() -> resume(task));
       task.coroutine.suspend();
     }
+  }
+
+  /// Blocks for as long as reads of the log are delayed.
+  void beforeLogRead() {
+    Machine.NODES_DO_NOT_WAIT_FOR_DISKS.require(
+        running != null, "the thread of node %s reads its log", machine.id());
+    block(machine.pace().logReads());
   }
 
   private void beforeValues(String file) {

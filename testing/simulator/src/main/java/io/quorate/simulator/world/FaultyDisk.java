@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.quorate.runtime.DiskSpace;
 import io.quorate.wal.OpenedLog.TruncatedTail;
+import io.quorate.wal.RecordLocation;
 import io.quorate.wal.memory.CrashOutcome;
 import io.quorate.wal.memory.FaultPlan;
 import io.quorate.wal.memory.FaultPlan.Fault;
@@ -32,6 +33,9 @@ public final class FaultyDisk {
 
   /// The altered bytes of the log and of snapshots.
   private final Set<ByteLocation> damaged = new HashSet<>();
+
+  /// The bytes of the log that were altered while a node ran, with what they are now.
+  private final Map<ByteLocation, Byte> damagedRecords = new LinkedHashMap<>();
 
   /// The altered bytes of state files, with what they are now.
   private final Map<ByteLocation, Byte> damagedValues = new LinkedHashMap<>();
@@ -86,6 +90,12 @@ public final class FaultyDisk {
   public boolean hasDamagedValues() {
     damagedValues.entrySet().removeIf(each -> !isThere(each.getKey(), each.getValue()));
     return !damagedValues.isEmpty();
+  }
+
+  /// Whether a segment still has the damage of [#damageRecord].
+  boolean hasDamagedRecords() {
+    return damagedRecords.entrySet().stream()
+        .anyMatch(each -> isThere(each.getKey(), each.getValue()));
   }
 
   /// The file may have been deleted, and the next process may have given its name to another one.
@@ -213,6 +223,7 @@ public final class FaultyDisk {
     content = other;
     capacityBytes = Long.MAX_VALUE;
     damaged.clear();
+    damagedRecords.clear();
     damagedValues.clear();
   }
 
@@ -284,6 +295,21 @@ public final class FaultyDisk {
     return alter(false);
   }
 
+  /// Alters a byte in one of these records of the log, unless its segment is deleted. A process may
+  /// run.
+  Optional<String> damageRecord(List<RecordLocation> records) {
+    RecordLocation record = records.get(random.nextInt(records.size()));
+    String file = "%016x.wal".formatted(record.segment());
+    if (!content.list().contains(file)) {
+      return Optional.empty();
+    }
+    Optional<ByteLocation> chosen =
+        undamagedByte(file, record.offset(), record.offset() + record.length());
+    Optional<String> what = chosen.map(this::damage);
+    chosen.ifPresent(place -> damagedRecords.put(place, content.content(file)[place.at]));
+    return what;
+  }
+
   /// Alters a byte in each snapshot of a group, and in its copy.
   void damageSnapshots(ReplicatedGroup group) {
     String prefix = "%016x-".formatted(group.number());
@@ -315,10 +341,14 @@ public final class FaultyDisk {
   }
 
   private Optional<ByteLocation> undamagedByte(String file) {
+    return undamagedByte(file, 0, Integer.MAX_VALUE);
+  }
+
+  private Optional<ByteLocation> undamagedByte(String file, int from, int to) {
     Optional<ByteLocation> chosen = Optional.empty();
     byte[] bytes = content.content(file);
     int seen = 0;
-    for (int at = 0; at < bytes.length; at++) {
+    for (int at = from; at < Math.min(to, bytes.length); at++) {
       if (bytes[at] != 0 && !isDamaged(new ByteLocation(file, at)) && random.nextInt(++seen) == 0) {
         chosen = Optional.of(new ByteLocation(file, at));
       }

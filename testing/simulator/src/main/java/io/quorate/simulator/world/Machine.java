@@ -28,7 +28,7 @@ public final class Machine {
   private static final Rule HEALTHY_DISKS_START = new Rule("HealthyDisksStart");
   private static final Rule HEALTHY_DISKS_SERVE = new Rule("HealthyDisksServe");
   private static final Rule DAMAGE_IS_REMEMBERED = new Rule("DamageIsRemembered");
-  private static final Rule NODES_DO_NOT_WAIT_FOR_DISKS = new Rule("NodesDoNotWaitForDisks");
+  static final Rule NODES_DO_NOT_WAIT_FOR_DISKS = new Rule("NodesDoNotWaitForDisks");
   private static final Rule DAMAGE_IS_REPAIRED = new Rule("DamageIsRepaired");
 
   /// So many processes in a row may stop because of damage without giving up the state.
@@ -130,7 +130,10 @@ public final class Machine {
 
   /// Whether it is healthy and the next process will not find damage on its disk.
   boolean staysHealthy() {
-    return isHealthy() && (process().isPresent() || !disk.isDamaged()) && !disk.hasDamagedValues();
+    return isHealthy()
+        && (process().isPresent() || !disk.isDamaged())
+        && !disk.hasDamagedValues()
+        && !disk.hasDamagedRecords();
   }
 
   /// Removes the machine from the cluster. Its process exits, and none starts.
@@ -198,6 +201,10 @@ public final class Machine {
   void onPersist(int count) {
     trace.add(count);
     memberships.onPersist(count);
+  }
+
+  void onLogRead(boolean hasSucceeded) {
+    observer.tell(each -> each.onLogRead(this, hasSucceeded));
   }
 
   // ---- power

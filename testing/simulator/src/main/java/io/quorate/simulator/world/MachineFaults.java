@@ -3,8 +3,11 @@ package io.quorate.simulator.world;
 import io.quorate.simulator.event.EventQueue;
 import io.quorate.simulator.event.Trace;
 import io.quorate.simulator.event.TraceEvent.Kind;
+import io.quorate.wal.RecordLocation;
 import io.quorate.wal.memory.Operation;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /// Injects the faults of one [Machine]: crashes that wait for a certain moment, damage to its disk,
@@ -29,6 +32,7 @@ public final class MachineFaults {
   private final EventQueue queue;
   private final Trace trace;
   private PlannedCrash planned = new PlannedCrash();
+  private BooleanSupplier damagesRecord = () -> false;
   private boolean longCommands;
   private boolean failingSnapshots;
 
@@ -40,6 +44,7 @@ public final class MachineFaults {
 
   void heal() {
     planned = new PlannedCrash();
+    damagesRecord = () -> false;
     longCommands = false;
     failingSnapshots = false;
   }
@@ -168,6 +173,22 @@ public final class MachineFaults {
     if (machine.process().isEmpty()) {
       machine.disk().damage().ifPresent(what -> trace.add(Kind.FAULT, machine.id().value(), what));
     }
+  }
+
+  /// Damages one of the records of the next read of the log at which the condition holds.
+  public void damageNextRecord(BooleanSupplier condition) {
+    damagesRecord = condition;
+  }
+
+  /// These records are about to be read. Returns whether this call has damaged one.
+  boolean damageIfPlanned(List<RecordLocation> locations) {
+    if (!damagesRecord.getAsBoolean()) {
+      return false;
+    }
+    damagesRecord = () -> false;
+    Optional<String> damage = machine.disk().damageRecord(locations);
+    damage.ifPresent(what -> trace.add(Kind.FAULT, machine.id().value(), what));
+    return damage.isPresent();
   }
 
   // ---- state machines

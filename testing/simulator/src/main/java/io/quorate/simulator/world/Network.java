@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,7 @@ public final class Network {
 
   private boolean dropFramesOfClosedConnections;
   private long sentMessages;
+  private Consumer<PeerMessage> listener = _ -> {};
 
   Network(EventQueue queue, Trace trace, RandomGenerator random, Observers observer) {
     this.queue = queue;
@@ -270,6 +272,11 @@ public final class Network {
 
   // ---- frames
 
+  /// Shows a listener each message that is sent from now on.
+  void onSend(Consumer<PeerMessage> next) {
+    listener = next;
+  }
+
   long sentMessages() {
     return sentMessages;
   }
@@ -282,6 +289,7 @@ public final class Network {
     }
     Frame frame = frame(connection.to().process().orElseThrow(), parcel);
     sentMessages += frame.messages.size();
+    frame.messages.forEach(listener);
     frame.messages.forEach(message -> from.memberships().onSend(to, message));
     transport.send(connection, () -> arrive(connection, frame), () -> lose(connection, frame));
     return true;

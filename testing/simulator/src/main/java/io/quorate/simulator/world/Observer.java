@@ -64,6 +64,9 @@ public interface Observer {
   /// A starting node has truncated the incomplete end of its log after a crash.
   default void onTailTruncated(Machine machine) {}
 
+  /// A running node has read records from its log, or has tried to.
+  default void onLogRead(Machine machine, boolean hasSucceeded) {}
+
   /// A starting node has discarded a log that does not reach its snapshot.
   default void onLogDiscarded(Member member) {}
 

@@ -19,6 +19,7 @@ public final class Pace {
   private final Gate stalled;
   private final Gate background;
   private final DiskDelay reads;
+  private final DiskDelay logReads;
   private final DiskDelay syncs;
   private long nextCommandNanos;
   private long wallErrorNanos;
@@ -35,6 +36,7 @@ public final class Pace {
     this.stalled = new Gate(queue);
     this.background = new Gate(queue);
     this.reads = new DiskDelay(queue);
+    this.logReads = new DiskDelay(queue);
     this.syncs = new DiskDelay(queue);
   }
 
@@ -79,6 +81,11 @@ public final class Pace {
     return reads;
   }
 
+  /// The reads of evicted entries, before they open their segments.
+  public DiskDelay logReads() {
+    return logReads;
+  }
+
   /// The syncs of the log's batches, and those of the node's background tasks.
   public DiskDelay syncs() {
     return syncs;
@@ -113,6 +120,7 @@ public final class Pace {
     restoreSyncs();
     nextCommandNanos = 0;
     reads.end();
+    logReads.end();
     syncs.end();
     stalled.open();
     background.open();

@@ -58,6 +58,7 @@ public record Settings(
   ///   `windowBytes` together, because a follower may have to write all of that as one record
   /// @param snapshotBytes bytes of commands between snapshots; a quarter of them stays in the log
   /// @param logMemoryBytes the size of a node's account for log entries; 0 for no limit
+  /// @param keepsLog whether only the segments limit the entries that stay, as in a server
   public record Sizes(
       int requestsMax,
       int sessionsMax,
@@ -65,7 +66,8 @@ public record Settings(
       int windowBytes,
       int segmentBytes,
       int snapshotBytes,
-      int logMemoryBytes) {
+      int logMemoryBytes,
+      boolean keepsLog) {
     /// Without a limit for the memory of log entries.
     public Sizes(
         int requestsMax,
@@ -74,7 +76,15 @@ public record Settings(
         int windowBytes,
         int segmentBytes,
         int snapshotBytes) {
-      this(requestsMax, sessionsMax, appendBytes, windowBytes, segmentBytes, snapshotBytes, 0);
+      this(
+          requestsMax,
+          sessionsMax,
+          appendBytes,
+          windowBytes,
+          segmentBytes,
+          snapshotBytes,
+          0,
+          false);
     }
   }
 
@@ -146,8 +156,8 @@ public record Settings(
     return new Settings(engine, quorums, times, sizes, leaseDriftPerMille, true, upgrade, ageSeed);
   }
 
-  /// A copy with another [Sizes#logMemoryBytes].
-  public Settings withLogMemory(int bytes) {
+  /// A copy with another [Sizes#logMemoryBytes] and [Sizes#keepsLog].
+  public Settings withLog(int memoryBytes, boolean isKept) {
     Sizes other =
         new Sizes(
             sizes.requestsMax,
@@ -156,7 +166,8 @@ public record Settings(
             sizes.windowBytes,
             sizes.segmentBytes,
             sizes.snapshotBytes,
-            bytes);
+            memoryBytes,
+            isKept);
     return new Settings(
         engine, quorums, times, other, leaseDriftPerMille, quiesces, upgrade, ageSeed);
   }
@@ -216,7 +227,7 @@ public record Settings(
         new SnapshotOptions(
             snapshotBytes,
             Long.MAX_VALUE,
-            snapshotBytes / 4,
+            sizes.keepsLog ? Long.MAX_VALUE : snapshotBytes / 4,
             Long.MAX_VALUE,
             3,
             1 << 20,

@@ -18,6 +18,8 @@ import java.util.function.LongConsumer;
 /// Writes a node's log as the log thread does in production: records that are submitted while the
 /// disk is busy form the next batch.
 final class SimulatedLog implements Ports.Log {
+  private static final Rule RECORDS_ARE_VERIFIED = new Rule("RecordsAreVerified");
+
   /// An upper bound for the bytes of a batch beside its records.
   private static final int BATCH_OVERHEAD_MAX = 512;
 
@@ -70,7 +72,18 @@ final class SimulatedLog implements Ports.Log {
 
   @Override
   public List<LogRecord> read(List<RecordLocation> locations) throws IOException {
-    return wal.read(locations);
+    background.beforeLogRead();
+    boolean isDamaged = machine.faults().damageIfPlanned(locations);
+    try {
+      List<LogRecord> records = wal.read(locations);
+      RECORDS_ARE_VERIFIED.require(
+          !isDamaged, "node %s takes a damaged record for intact", machine.id());
+      machine.onLogRead(true);
+      return records;
+    } catch (IOException e) {
+      machine.onLogRead(false);
+      throw e;
+    }
   }
 
   @Override

@@ -140,7 +140,8 @@ public final class DefectScenarios {
                 numbers.get("window"),
                 Math.max(sizes.segmentBytes(), clients * SEGMENT_BYTES_PER_CLIENT),
                 numbers.get("snapshot"),
-                numbers.get("log-memory")),
+                numbers.get("log-memory"),
+                numbers.is("keeps-log")),
             numbers.get("lease"),
             numbers.is("quiesces"))
         .withUpgrade(

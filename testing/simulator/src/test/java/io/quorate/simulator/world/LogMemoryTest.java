@@ -33,6 +33,7 @@ class LogMemoryTest {
       NodeOptions.DEFAULT.withSnapshots(
           new SnapshotOptions(1 << 30, Long.MAX_VALUE, 0, 0, 8, 1 << 30, ACCOUNT));
 
+  private final EngineKind engine;
   private final NoteGroups nodes;
   private final NodeId leader;
   private final NodeId follower;
@@ -42,6 +43,7 @@ class LogMemoryTest {
   }
 
   LogMemoryTest(EngineKind engine) {
+    this.engine = engine;
     nodes = new NoteGroups(List.of(engine), 2, _ -> OPTIONS).pass(TIMEOUT.multipliedBy(3));
     leader = nodes.leader(1).orElseThrow();
     follower = NoteGroups.others(leader).findFirst().orElseThrow();
@@ -151,6 +153,26 @@ class LogMemoryTest {
     write(leader, 1, 1000);
     assertThat(status(leader).baseIndex()).isGreaterThan(status(follower).lastIndex());
     assertThat(nodes.process(follower).backgroundTasks()).as("only the long command").isOne();
+  }
+
+  /// Each of these commands has a record of its own.
+  @Test
+  void logs_drop_old_entries_when_their_indexes_exceed_a_quarter_of_the_account() {
+    long account = 20_000;
+    NodeOptions keepingAll =
+        OPTIONS.withSnapshots(
+            new SnapshotOptions(
+                account / 4, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, 8, 1 << 30, account));
+    NoteGroups small =
+        new NoteGroups(List.of(engine), 1, _ -> keepingAll).pass(TIMEOUT.multipliedBy(3));
+    for (int i = 0; i < 500; i++) {
+      var _ = small.groups(leader).getFirst().submit(Bytes.utf8("x".repeat(128)));
+      small.pass(Duration.ofMillis(5));
+      assertThat(small.process(leader).memory().of(Share.LOG).bytes()).isLessThan(account / 3);
+    }
+
+    var status = small.groups(leader).getFirst().status();
+    assertThat(status.engine().baseIndex()).isBetween(300L, status.snapshotIndex() - 20);
   }
 
   private void stopApplying(NodeId node) {

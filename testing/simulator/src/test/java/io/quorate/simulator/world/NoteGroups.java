@@ -158,12 +158,13 @@ final class NoteGroups implements Application {
 
   /// Delivers a message to the other nodes, as if this one had sent it.
   void deliverFrom(NodeId sender, PeerMessage message) {
-    others(sender)
-        .forEach(other -> {
-          PeerCodec codec = new PeerCodec();
-          codec.add(message);
-          process(other).receive(sender, codec.finish());
-        });
+    others(sender).forEach(other -> deliver(sender, other, message));
+  }
+
+  void deliver(NodeId sender, NodeId receiver, PeerMessage message) {
+    PeerCodec codec = new PeerCodec();
+    codec.add(message);
+    process(receiver).receive(sender, codec.finish());
   }
 
   /// Fills a disk, and then its log up to the reserve.

@@ -18,6 +18,7 @@ import java.util.TreeMap;
 /// | `open-sessions` | the limit of client sessions | 3 |
 /// | `snapshot` | bytes of commands between snapshots | 4000 |
 /// | `log-memory` | the bytes of the account for log entries; 0 for no limit | 0 |
+/// | `keeps-log` | 1 to keep entries that snapshots cover, as a server does | 0 |
 /// | `drops` | the number of busy groups that are dropped in the middle of the run | 0 |
 /// | `moving` | the number of busy groups with three founders that move all the time | 0 |
 /// | `huge`, `keys`, `long`, `registers`, `revisions`, `set` | 1 for that workload | 0 |
@@ -54,6 +55,7 @@ public record DefectSettings(Map<String, Integer> changed, String servers) {
           Map.entry("open-sessions", 3),
           Map.entry("snapshot", 4000),
           Map.entry("log-memory", 0),
+          Map.entry("keeps-log", 0),
           Map.entry("drops", 0),
           Map.entry("moving", 0),
           Map.entry("keys", 0),
