@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.memory.Share;
+import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.multipaxos.Ballot;
@@ -138,6 +139,39 @@ class LogCatchUpTest {
 
     comeBack();
     assertCaughtUpWithSnapshotsOf();
+  }
+
+  @Test
+  void followers_keep_the_entries_for_a_member_that_has_just_returned() {
+    leave();
+    transferAllTo(leader);
+    fillSegments(SEGMENTS_WHILE_BEHIND - 3, 1);
+    reads().hang(1);
+    comeBack();
+    fillSegments(1, 1);
+
+    transferAllTo(third);
+    pass(3);
+    assertCaughtUpWithSnapshotsOf();
+  }
+
+  @Test
+  void the_erasure_of_a_dropped_group_waits_for_an_absent_member() {
+    var _ =
+        nodes.host(leader, GROUPS + 1, EngineKind.of(engine), Configuration.of(List.of(leader)));
+    pass(3);
+    nodes.process(leader).drop(GROUPS + 1);
+    nodes.pass(Duration.ofMinutes(4));
+    leave();
+    transferAllTo(leader);
+    fillSegments(1, 1);
+    long segment = log(leader).segment();
+    nodes.pass(Duration.ofMinutes(3));
+
+    comeBack();
+    assertCaughtUpWithSnapshotsOf();
+    nodes.pass(Duration.ofMinutes(2));
+    assertThat(log(leader).firstSegment()).isGreaterThan(segment);
   }
 
   @Test
