@@ -41,7 +41,13 @@ public record FileHealth(
   public FileHealth {
     lostKeys = List.copyOf(lostKeys);
     missingKeys = List.copyOf(missingKeys);
-    awaitedMembers = Collections.unmodifiableSortedSet(new TreeSet<>(awaitedMembers));
-    undecidedMembers = Collections.unmodifiableSortedSet(new TreeSet<>(undecidedMembers));
+    awaitedMembers = sorted(awaitedMembers);
+    undecidedMembers = sorted(undecidedMembers);
+  }
+
+  private static Set<NodeId> sorted(Set<NodeId> members) {
+    return members.isEmpty()
+        ? Collections.emptySortedSet()
+        : Collections.unmodifiableSortedSet(new TreeSet<>(members));
   }
 }

@@ -5,6 +5,7 @@ import io.quorate.bytes.Encoder;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.mvcc.ChangeLog.LoggedChange;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
@@ -13,13 +14,15 @@ final class OpenPage {
   /// The maximum size of the numbers of a change.
   private static final int NUMBERS_BYTES_MAX = Integer.BYTES + 1 + 9 * Encoder.MAX_VARINT_BYTES;
 
-  private final byte[] bytes;
+  private byte[] bytes;
+  private final int size;
   private final long firstRevision;
   private final int firstSub;
   private int length;
 
-  private OpenPage(byte[] bytes, long firstRevision, int firstSub) {
+  private OpenPage(byte[] bytes, int size, long firstRevision, int firstSub) {
     this.bytes = bytes;
+    this.size = Math.max(size, bytes.length);
     this.firstRevision = firstRevision;
     this.firstSub = firstSub;
     number(0, Page.HEAD_BYTES, firstRevision);
@@ -31,7 +34,17 @@ final class OpenPage {
   /// @param size of the page, unless the first change needs more
   static OpenPage with(int size, LoggedChange first) {
     int needed = Page.HEAD_BYTES + bytesMax(first.kv());
-    return new OpenPage(new byte[Math.max(size, needed)], first.kv().modRevision(), first.sub());
+    return new OpenPage(
+        new byte[Math.max(size, needed)], size, first.kv().modRevision(), first.sub());
+  }
+
+  /// The same with an array that is replaced as the page fills, for a keyspace that may stay idle.
+  static OpenPage growing(int size, LoggedChange first) {
+    return new OpenPage(
+        new byte[Page.HEAD_BYTES + bytesMax(first.kv())],
+        size,
+        first.kv().modRevision(),
+        first.sub());
   }
 
   /// A page with these changes, in any order.
@@ -69,7 +82,7 @@ final class OpenPage {
   }
 
   boolean hasRoomFor(KeyValue kv) {
-    return bytes.length - length >= bytesMax(kv);
+    return size - length >= bytesMax(kv);
   }
 
   /// What was written until now.
@@ -80,6 +93,10 @@ final class OpenPage {
   /// Appends a change, for which there must be room.
   void append(LoggedChange change) {
     KeyValue kv = change.kv();
+    int needed = length + bytesMax(kv);
+    if (needed > bytes.length) {
+      bytes = Arrays.copyOf(bytes, Math.min(size, 2 * needed));
+    }
     long revision = kv.modRevision();
     boolean replaces = change.replacedRevision() > 0;
     int start = length;

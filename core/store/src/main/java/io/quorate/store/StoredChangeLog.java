@@ -127,7 +127,8 @@ final class StoredChangeLog implements ChangeLog {
     OpenPage page = open;
     if (page == null || !page.hasRoomFor(change.kv())) {
       completePage();
-      page = OpenPage.with(pageBytes(), change);
+      page =
+          page == null ? OpenPage.growing(pageBytes(), change) : OpenPage.with(pageBytes(), change);
       open = page;
     }
     page.append(change);

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Reads the positions of all keyspaces, such that each transaction is in all of them or in none.
 ///
@@ -30,6 +31,16 @@ import java.util.stream.Collectors;
 /// on.
 final class Cut {
   private static final int ROUNDS_MAX = 3;
+
+  /// Thousands of reads at once would all time out. Keyspaces with a rest mark are known to have a
+  /// leader, so few threads suffice, and no keyspace that hangs can take them.
+  private static final int THREADS_FOR_RESTING = 64;
+
+  private static final int THREADS_FOR_OTHERS = 1000;
+
+  /// Held keyspaces are read at once. After a restart, all seem to have had transactions.
+  private static final int HELD_MAX = 1000;
+
   private static final int HOLDING_READS_MAX = 12;
   private static final Duration HOLDING_READ_LIMIT = Duration.ofSeconds(1);
 
@@ -88,8 +99,10 @@ final class Cut {
   }
 
   Result take(List<Entry> keyspaces) throws IOException, InterruptedException {
-    marks.keySet().retainAll(keyspaces.stream().map(Entry::group).collect(Collectors.toSet()));
-    Map<Long, Mark> before = Map.copyOf(marks);
+    Set<Long> groups = keyspaces.stream().map(Entry::group).collect(Collectors.toSet());
+    marks.keySet().retainAll(groups);
+    source.retain(groups);
+    Map<Long, Mark> before = new HashMap<>(marks);
     Set<Long> held = new HashSet<>(busy);
     List<Entry> answering = keyspaces;
     for (int count = 1; ; count++) {
@@ -101,12 +114,23 @@ final class Cut {
         busy =
             round.positions.keySet().stream()
                 .filter(group -> before.containsKey(group) && !isUnchanged(group, before))
+                .limit(HELD_MAX)
                 .collect(Collectors.toSet());
         return new Result(round.positions, round.time, round.unsettled.isEmpty(), isFirst);
       }
       answering = answering(answering, round);
-      held.addAll(count == 1 ? round.unsettled : round.positions.keySet());
-      held.removeIf(group -> resting.contains(group) && !round.unsettled.contains(group));
+      Stream<Long> active =
+          round.positions.keySet().stream().filter(group -> !resting.contains(group));
+      // A first read settles nothing, but is no sign of transactions.
+      Stream<Long> suspects =
+          count == 1
+              ? round.unsettled.stream().filter(before::containsKey)
+              : Stream.concat(round.unsettled.stream(), active);
+      suspects.forEachOrdered(group -> {
+        if (held.size() < HELD_MAX) {
+          held.add(group);
+        }
+      });
     }
   }
 
@@ -157,10 +181,21 @@ final class Cut {
     Instant confirmedAt = host.now();
     confirmed.forEach((group, position) -> answers.put(group, new Answer(position, confirmedAt)));
     resting = confirmed.keySet();
-    List<Entry> changed = others.stream().filter(each -> !resting.contains(each.group())).toList();
-    CompletableFuture<Void> inTurn =
-        host.forEach(changed, changed.size(), host.paced(changed.size(), spread, ask));
-    return read(CompletableFuture.allOf(atOnce, inTurn), answers, spread.plus(answerLimit));
+    Map<Boolean, List<Entry>> changed =
+        others.stream()
+            .filter(each -> !resting.contains(each.group()))
+            .sorted(source.longestUnreadFirst())
+            .collect(Collectors.partitioningBy(source::hasRestMark));
+    Duration limit = spread.plus(answerLimit);
+    Host.Work<Entry> inTurn =
+        host.within(limit, host.paced(others.size() - resting.size(), spread, ask));
+    return read(
+        CompletableFuture.allOf(
+            atOnce,
+            host.forEach(changed.getOrDefault(true, List.of()), THREADS_FOR_RESTING, inTurn),
+            host.forEach(changed.getOrDefault(false, List.of()), THREADS_FOR_OTHERS, inTurn)),
+        answers,
+        limit);
   }
 
   private void ask(Entry keyspace, boolean holds, Map<Long, Answer> answers) {

@@ -64,6 +64,16 @@ public record Host(
     };
   }
 
+  /// Leaves out the items whose turn comes after a limit.
+  <T> Work<T> within(Duration limit, Work<T> work) {
+    long end = environment.nanoTime() + limit.toNanos();
+    return item -> {
+      if (environment.nanoTime() - end < 0) {
+        work.run(item);
+      }
+    };
+  }
+
   /// Waits for work of [#forEach], and throws what it has thrown.
   ///
   /// @return whether it has ended

@@ -7,10 +7,13 @@ import io.quorate.api.archive.KeyspacePosition;
 import io.quorate.api.archive.ReadPositionRequest;
 import io.quorate.archive.format.Entry;
 import io.quorate.client.EtcdException;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -19,7 +22,16 @@ import java.util.stream.Collectors;
 /// Thread-safe.
 final class Positions {
   /// @param restMark of a description that has ended before the read began
-  private record Known(long restMark, ReadPositionRequest request, KeyspacePosition position) {}
+  private record Known(long restMark, ReadPositionRequest request, KeyspacePosition position) {
+    /// The position also serves a request that has learnt its leases since.
+    boolean answers(ReadPositionRequest next) {
+      return request.equals(next)
+          || request.toBuilder()
+              .setKnownLeaseVersion(position.getLeaseVersion())
+              .build()
+              .equals(next);
+    }
+  }
 
   private final Members members;
   private final long timeline;
@@ -28,6 +40,9 @@ final class Positions {
   // By group.
   private final Map<Long, Known> known = new ConcurrentHashMap<>();
   private volatile Map<Long, Long> restMarks = Map.of();
+  private final Map<Long, Long> lastReads = new ConcurrentHashMap<>();
+
+  private final AtomicLong readCount = new AtomicLong();
 
   Positions(Members members, long timeline, Function<Entry, ReadPositionRequest> requests) {
     this.members = members;
@@ -36,14 +51,17 @@ final class Positions {
   }
 
   /// A replica keeps changes that the archive lacks only while it is read, so such a position is
-  /// not remembered.
+  /// not remembered. Nor is one with a list of leases, which may be long.
   KeyspacePosition read(Entry keyspace, boolean holdsTransactions) {
     Long restMark = restMarks.get(keyspace.group());
     ReadPositionRequest request =
         requests.apply(keyspace).toBuilder().setHoldTransactions(holdsTransactions).build();
     known.remove(keyspace.group());
+    lastReads.put(keyspace.group(), readCount.incrementAndGet());
     KeyspacePosition position = members.position(keyspace, request);
-    if (restMark != null && position.getRevision() == request.getArchivedRevision()) {
+    if (restMark != null
+        && position.getRevision() == request.getArchivedRevision()
+        && position.getLeasesCount() == 0) {
       known.put(keyspace.group(), new Known(restMark, request, position));
     }
     return position;
@@ -57,18 +75,34 @@ final class Positions {
     }
     Map<Long, Long> marks = readRestMarks();
     restMarks = marks;
-    known.keySet().retainAll(marks.keySet());
+
     Map<Long, KeyspacePosition> confirmed = new HashMap<>();
     for (Entry keyspace : keyspaces) {
       Known last = known.get(keyspace.group());
       Long mark = marks.get(keyspace.group());
       if (last != null && mark != null && mark == last.restMark) {
-        if (last.request.equals(requests.apply(keyspace))) {
+        if (last.answers(requests.apply(keyspace))) {
           confirmed.put(keyspace.group(), last.position);
         }
       }
     }
     return confirmed;
+  }
+
+  boolean hasRestMark(Entry keyspace) {
+    return restMarks.containsKey(keyspace.group());
+  }
+
+  /// If a round cannot read all keyspaces, the next one goes on with the others.
+  Comparator<Entry> longestUnreadFirst() {
+    Map<Long, Long> numbers = new HashMap<>(lastReads);
+    return Comparator.comparingLong(keyspace -> numbers.getOrDefault(keyspace.group(), 0L));
+  }
+
+  /// Forgets all other groups.
+  void retain(Set<Long> groups) {
+    known.keySet().retainAll(groups);
+    lastReads.keySet().retainAll(groups);
   }
 
   private Map<Long, Long> readRestMarks() {

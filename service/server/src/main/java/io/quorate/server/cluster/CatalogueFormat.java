@@ -30,7 +30,7 @@ enum CatalogueFormat {
       new StateEncoding.Rows<>((_, entry, out) -> write(entry, out));
 
   private static boolean isStored(KeyspaceEntry entry) {
-    return !entry.equals(Catalogue.FIRST_KEYSPACE);
+    return !Catalogue.INITIAL.entries().contains(entry);
   }
 
   /// The oldest format that can hold a catalogue.

@@ -106,7 +106,7 @@ public final class HostedKeyspaces implements Keyspaces {
 
   /// The keyspaces to look at again although they have not changed, such as those whose release has
   /// to wait.
-  private final Set<String> unsettled = new TreeSet<>(Set.of(KeyspaceEntry.DEFAULT));
+  private final Set<String> unsettled = new TreeSet<>(Catalogue.INITIAL.byName().keySet());
 
   private long followedCount;
 

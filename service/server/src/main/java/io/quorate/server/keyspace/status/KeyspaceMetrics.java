@@ -8,6 +8,7 @@ import io.quorate.server.base.metrics.MetricsText.Kind;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.store.FileHealth;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -48,6 +49,8 @@ public final class KeyspaceMetrics implements MetricSource {
         accounts.of(Share.VIEWS).bytes(),
         "Memory that keys take in addition, because long reads and copies need them as they were.");
     Map<String, Keyspace> all = keyspaces.get();
+    Map<String, FileHealth> files = new LinkedHashMap<>();
+    all.forEach((name, keyspace) -> files.put(name, keyspace.fileHealth()));
     text.family(
         "quorate_keyspace_bytes",
         Kind.GAUGE,
@@ -75,36 +78,27 @@ public final class KeyspaceMetrics implements MetricSource {
         "quorate_keyspace_damaged_pages",
         Kind.GAUGE,
         "Damaged pages in the keyspace's files that are not repaired yet.");
-    samples(
-        text,
-        all,
-        keyspace -> {
-          FileHealth health = keyspace.fileHealth();
-          return health.damagedPages() + (health.areKeysDamaged() ? 1 : 0);
-        });
+    samples(text, files, health -> health.damagedPages() + (health.areKeysDamaged() ? 1 : 0));
     text.family(
         "quorate_keyspace_repaired_pages_total",
         Kind.COUNTER,
         "Damaged pages whose values were fetched from other members, or are not needed.");
-    samples(text, all, keyspace -> keyspace.fileHealth().repairedPages());
+    samples(text, files, health -> health.repairedPages());
     text.family(
         "quorate_keyspace_lost_values",
         Kind.GAUGE,
         "1 if values of the keyspace are damaged on all members, else 0.");
-    samples(text, all, keyspace -> keyspace.fileHealth().lostKeys().isEmpty() ? 0 : 1);
+    samples(text, files, health -> health.lostKeys().isEmpty() ? 0 : 1);
     text.family(
         "quorate_keyspace_checked_bytes",
         Kind.GAUGE,
         "How much the present check of the keyspace's files has read, or the last one.");
-    samples(text, all, keyspace -> keyspace.fileHealth().checkedBytes());
+    samples(text, files, health -> health.checkedBytes());
     text.family(
         "quorate_keyspace_last_check_timestamp_seconds",
         Kind.GAUGE,
         "When all files of the keyspace were read completely; 0 if not since the start.");
-    samples(
-        text,
-        all,
-        keyspace -> keyspace.fileHealth().lastCheck().map(Instant::getEpochSecond).orElse(0L));
+    samples(text, files, health -> health.lastCheck().map(Instant::getEpochSecond).orElse(0L));
     text.family(
         "quorate_keyspace_operations_total",
         Kind.COUNTER,
@@ -116,8 +110,8 @@ public final class KeyspaceMetrics implements MetricSource {
             .forEach((type, count) -> text.sample(count, LABEL, name, "type", type)));
   }
 
-  private static void samples(
-      MetricsText text, Map<String, Keyspace> all, Function<Keyspace, Number> figure) {
+  private static <T> void samples(
+      MetricsText text, Map<String, T> all, Function<T, Number> figure) {
     all.forEach((name, keyspace) -> text.sample(figure.apply(keyspace), LABEL, name));
   }
 }

@@ -42,6 +42,10 @@ public final class MemberPoll {
   /// How long a poll waits if a client waits for the poll.
   private static final Duration CLIENT_WAIT = Duration.ofSeconds(1);
 
+  /// The first report on thousands of replicas may come too late for its poll. It is awaited for so
+  /// long nevertheless, or each poll would ask for all of them again.
+  private static final Duration LATE_REPORT_WAIT = Duration.ofSeconds(20);
+
   /// A poll waits only for this part of its time for a member that has missed the previous one.
   private static final int SILENT_WAIT_DIVISOR = 4;
 
@@ -150,8 +154,9 @@ public final class MemberPoll {
             member,
             CHANGES_METHOD,
             out.raw(isBrief ? WITH_HEALTH : request).toBytes(),
-            timeout,
+            timeout.plus(LATE_REPORT_WAIT),
             done);
+        scheduler.schedule(timeout, () -> giveUp(member));
       } else {
         calls.call(member, METHOD, request, timeout, done);
       }
@@ -166,7 +171,9 @@ public final class MemberPoll {
 
     private void receive(
         NodeId member, MemberReplicas base, boolean isBrief, Outcome<Bytes> outcome) {
-      silent.add(member);
+      if (awaited.contains(member)) {
+        silent.add(member);
+      }
       if (outcome instanceof Outcome.Done(var answer, _)) {
         try {
           MemberReplicas earlier = known == null ? null : known.answers().get(member);
@@ -185,6 +192,13 @@ public final class MemberPoll {
         }
       }
       stopAwaiting(member);
+    }
+
+    private void giveUp(NodeId member) {
+      if (awaited.contains(member)) {
+        silent.add(member);
+        stopAwaiting(member);
+      }
     }
 
     private void stopAwaiting(NodeId member) {
