@@ -232,8 +232,9 @@ final class LogCompaction {
     return knownPeers.members().stream().anyMatch(this::isAway) && hasSpareSpace();
   }
 
+  /// Followers exchange no heartbeats, so they would not notice the end of a silence.
   private boolean isAway(NodeId member) {
-    return heartbeats.isSilent(member)
+    return (heartbeats.isWatched(member) && heartbeats.isSilent(member))
         || (!member.equals(context.self())
             && !connected.contains(member)
             && !heartbeats.wasHeardLately(member, context.now()));

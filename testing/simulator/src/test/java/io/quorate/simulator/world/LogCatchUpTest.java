@@ -89,6 +89,7 @@ class LogCatchUpTest {
   @Test
   void a_member_catches_up_without_snapshots_and_then_the_logs_are_short_again() {
     leave();
+    transferAllTo(leader);
     fillSegments(SEGMENTS_WHILE_BEHIND - 1, 1);
     assertThat(nodes.groups(leader)).allMatch(group -> group.status().snapshotIndex() > 0);
     assertThat(nodes.process(leader).memory().of(Share.LOG).bytes()).isLessThan(20 << 10);
@@ -115,12 +116,11 @@ class LogCatchUpTest {
   }
 
   @Test
-  void followers_keep_the_entries_for_a_member_whose_connections_stay_open() {
+  void a_leader_keeps_the_entries_for_a_member_whose_connections_stay_open() {
     nodes.isolate(absent);
     pass(5);
     transferAllTo(leader);
     fillSegments(SEGMENTS_WHILE_BEHIND - 1, 1);
-    transferAllTo(third);
 
     nodes.endIsolation(absent);
     pass(5);
