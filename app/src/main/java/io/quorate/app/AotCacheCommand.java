@@ -7,12 +7,14 @@ import io.quorate.bench.load.Tenant;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.system.Child;
 import io.quorate.cli.CommandFailedException;
+import io.quorate.cli.MetricsPage;
 import io.quorate.cli.Subcommand;
 import io.quorate.client.Amount;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.KeyPlan;
 import io.quorate.client.KeyRange;
+import io.quorate.client.KeyspaceOptions;
 import io.quorate.client.Lease;
 import io.quorate.client.LoadGenerator;
 import io.quorate.client.LoadPlan;
@@ -32,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 
 /// `quorate aot-cache`: the training runs for the AOT caches (JEP 483 and 515), which contain
@@ -80,6 +83,8 @@ final class AotCacheCommand extends Subcommand {
       }
       others.forEach(server -> server.ready().join());
       trainRestarts(cluster, secure, others);
+      trainForwarding(secure);
+      var _ = MetricsPage.of(secure.getFirst()); // probes take the same way
       for (int role = 0; role < 2; role++) {
         moveLeader(cluster, role == 0 ? cluster.nodes().getLast() : recorded);
         train(recorded.endpoint(), secure);
@@ -135,6 +140,21 @@ final class AotCacheCommand extends Subcommand {
       } finally {
         updates.stop().await();
       }
+    }
+  }
+
+  /// Each member holds one keyspace, and gets calls for all.
+  private static void trainForwarding(List<Endpoint> secure) throws InterruptedException {
+    List<Tenant> tenants =
+        IntStream.range(0, NODES)
+            .mapToObj(i -> new Tenant("placed-" + i, Tenant.Access.KEYSPACE))
+            .toList();
+    try (EtcdClient client = EtcdClient.of(secure, TIMEOUT);
+        KubernetesLoad load = KubernetesLoad.ofTenants(tenants)) {
+      tenants.forEach(tenant ->
+          client.keyspaceAdmin().create(tenant.name(), KeyspaceOptions.NONE.withReplicas(1)));
+      secure.forEach(load::connect);
+      load.warmUp(UPDATES / 4);
     }
   }
 
