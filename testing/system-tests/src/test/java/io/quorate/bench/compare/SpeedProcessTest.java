@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.app.ReleaseBuild;
 import io.quorate.bytes.system.Child;
+import io.quorate.cli.Json;
 import io.quorate.cli.process.Quorate;
 import io.quorate.testsupport.CampaignTest;
 import io.quorate.testsupport.Checkout;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /// Compares this build with the previous release, or with the one that `-Dquorate.previous=0.3`
-/// names, and many tenants with one. It needs an idle machine.
+/// names, many tenants with one, and a rolling restart with etcd's. It needs an idle machine.
 @CampaignTest
 @Isolated
 class SpeedProcessTest {
@@ -38,6 +39,15 @@ class SpeedProcessTest {
   private static final String TENANTS =
       "bench tenants --workload=active --alone --tenants=300 --rounds=4 --seconds=15"
           + " --warm-up=24000 --cpu-limit=1.25";
+
+  private static final String RESTART =
+      "bench tenants --json --workload=restart --tenants=300 --rounds=1 --seconds=20 --warm-up=12000";
+
+  /// The highest p99 during a rolling restart, as a multiple of etcd's.
+  private static final double RESTART_P99_LIMIT = 5;
+
+  private static final String ZOOKEEPER_SIZES =
+      "--zookeeper-port --warm-up=60000 --rounds=5 --requests=15000";
 
   /// Variables that change the settings of a server or its JVM. The build sets one of them for
   /// other tests.
@@ -80,24 +90,53 @@ class SpeedProcessTest {
   }
 
   @Test
+  void tenants_hardly_notice_a_rolling_restart(@TempDir Path folder) throws Exception {
+    List<String> restart = new ArrayList<>(List.of(RESTART.split(" ", -1)));
+    restart.add("--dir=" + folder);
+
+    Ended ended = run("no", restart);
+
+    assertThat(ended.exitCode()).withFailMessage(ended::lastTable).isZero();
+    TenantComparison report = Json.read(ended.json(), TenantComparison.class);
+    assertThat(report.sides().getFirst().figures().get(Metric.failedRequests).max()).isZero();
+    assertThat(report.toRivals().getFirst().ratios().get(Metric.p99Millis))
+        .isLessThan(RESTART_P99_LIMIT);
+  }
+
+  @Test
   void this_build_is_not_clearly_worse_than_the_previous_release(@TempDir Path folder)
       throws Exception {
-    String given = System.getProperty("quorate.previous", "");
-    String number = given.isEmpty() ? ListedRelease.previous().number() : given;
-    System.out.println("The baseline is release " + number + ".");
-    Path baseline = ReleaseBuild.of(number).launcher();
-    requireAotCache(baseline.getParent());
+    Ended ended = requireNoRegression(SIZES, folder);
 
+    BUDGETS
+        .getOrDefault(previousRelease(), Map.of())
+        .forEach((cost, limit) -> assertThat(ended.medianRatio(cost)).as(cost).isLessThan(limit));
+  }
+
+  @Test
+  void the_port_for_zookeeper_is_not_clearly_worse_than_in_the_previous_release(
+      @TempDir Path folder) throws Exception {
+    var _ = requireNoRegression(ZOOKEEPER_SIZES, folder);
+  }
+
+  private static String previousRelease() throws Exception {
+    String given = System.getProperty("quorate.previous", "");
+    return given.isEmpty() ? ListedRelease.previous().number() : given;
+  }
+
+  private static Ended requireNoRegression(String options, Path folder) throws Exception {
+    System.out.println("The baseline is release " + previousRelease() + ".");
+    Path baseline = ReleaseBuild.of(previousRelease()).launcher();
+    requireAotCache(baseline.getParent());
     List<String> compare = new ArrayList<>(List.of("bench", "compare", "--fail-on-regression"));
     compare.addAll(List.of("--baseline=" + baseline, "--dir=" + folder));
-    compare.addAll(List.of(SIZES.split(" ", -1)));
+    compare.addAll(List.of(options.split(" ", -1)));
+
     Ended ended = run("no", compare);
 
     assertThat(ended.exitCode()).withFailMessage(ended::lastTable).isZero();
     assertThat(ended.lines().getLast()).startsWith("Passed");
-    BUDGETS
-        .getOrDefault(number, Map.of())
-        .forEach((cost, limit) -> assertThat(ended.medianRatio(cost)).as(cost).isLessThan(limit));
+    return ended;
   }
 
   private static void requireAotCache(Path checkout) {
@@ -109,6 +148,11 @@ class SpeedProcessTest {
     double medianRatio(String cost) {
       String row = lines.reversed().stream().filter(l -> l.startsWith(cost)).findFirst().get();
       return Double.parseDouble(row.split(" {2,}", -1)[1]);
+    }
+
+    /// The report, which follows the lines about the progress.
+    String json() {
+      return String.join("\n", lines.stream().dropWhile(line -> !line.startsWith("{")).toList());
     }
 
     /// The verdicts, or the error.
