@@ -55,23 +55,27 @@ public final class LocalHealth {
     return progress.troubles().stream().anyMatch(Trouble::isStall);
   }
 
-  /// Of the member, its internal groups and some of its keyspaces.
-  public MemberHealth of(List<Keyspace> listed, MemberHealth.RepairWait repairWait) {
-    List<GroupHealth> groups = keyspaces.groupHealth(listed);
-    long time = now.getAsLong();
+  /// Adds what is known of the member itself to the health of some replicas.
+  public MemberHealth of(
+      List<MemberHealth.Replica> replicas,
+      List<Condition> ofReplicas,
+      MemberHealth.RepairWait repairWait) {
     List<Condition> conditions = conditionsOfMember();
-    listed.forEach(keyspace -> addConditions(keyspace, conditions));
-    return new MemberHealth(
-        groups.stream().map(group -> replica(group, time)).toList(),
-        conditions,
-        certificates(),
-        repairWait);
+    conditions.addAll(ofReplicas);
+    return new MemberHealth(replicas, conditions, certificates(), repairWait);
   }
 
-  public boolean hasConditions(Keyspace keyspace) {
+  /// Of the internal groups and some keyspaces.
+  public List<MemberHealth.Replica> replicasOf(List<Keyspace> listed) {
+    List<GroupHealth> groups = keyspaces.groupHealth(listed);
+    long time = now.getAsLong();
+    return groups.stream().map(group -> replica(group, time)).toList();
+  }
+
+  public List<Condition> conditionsOf(Keyspace keyspace) {
     List<Condition> conditions = new ArrayList<>();
     addConditions(keyspace, conditions);
-    return !conditions.isEmpty();
+    return conditions;
   }
 
   private MemberHealth.Replica replica(GroupHealth group, long time) {

@@ -63,7 +63,7 @@ public final class MemberPoll {
   /// Describes the replicas of this member. Called on the node's thread.
   public interface Reporter {
     /// @param knownVersion see [MemberReport.Scope]; 0 for a complete report
-    MemberReport report(long nowNanos, long knownVersion, boolean hasHealth);
+    void report(long knownVersion, boolean hasHealth, Consumer<MemberReport> reply);
 
     /// Answers the planner: whether its report with this stamp still holds.
     boolean confirms(long stamp);
@@ -80,22 +80,24 @@ public final class MemberPoll {
     this.calls = calls;
     this.scheduler = scheduler;
     this.asksForChanges = asksForChanges;
-    calls.serve(METHOD, (_, request, respond) -> respond.accept(answer(request, reporter, 0)));
+    calls.serve(METHOD, (_, request, respond) -> answer(request, reporter, 0, respond));
     calls.serve(
         CHANGES_METHOD,
         (_, request, respond) -> {
           var in = Decoder.of(request, IllegalArgumentException::new);
           long version = in.u64();
-          respond.accept(answer(in.rest(), reporter, version));
+          answer(in.rest(), reporter, version, respond);
         });
   }
 
-  private Bytes answer(Bytes request, Reporter reporter, long knownVersion) {
+  private static void answer(
+      Bytes request, Reporter reporter, long knownVersion, Consumer<Bytes> respond) {
     if (request.length() >= Long.BYTES
         && reporter.confirms(Decoder.of(request, IllegalArgumentException::new).u64())) {
-      return Bytes.EMPTY;
+      respond.accept(Bytes.EMPTY);
+    } else {
+      reporter.report(knownVersion, !request.isEmpty(), report -> respond.accept(report.encode()));
     }
-    return reporter.report(scheduler.nanoTime(), knownVersion, !request.isEmpty()).encode();
   }
 
   /// Replies within a second, on the node's thread.

@@ -13,15 +13,17 @@ import io.quorate.server.members.facts.LocalHealth;
 import io.quorate.server.members.facts.MemberHealth;
 import io.quorate.server.members.facts.MemberPoll;
 import io.quorate.server.members.facts.MemberReport;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /// Describes this server's replicas for a [MemberPoll]. A caller that knows an earlier report gets
 /// the replicas that the [ActivityJournal] lists since then. A replica whose report changes with
@@ -38,6 +40,12 @@ public final class ReplicaReporter implements MemberPoll.Reporter, KeyspaceDuty 
   /// So many other keyspaces are checked for troubles in each report, in turn. A keyspace can
   /// become short of memory through others.
   private static final int CHECKS_PER_REPORT = 32;
+
+  /// After so many replicas, the node gets its thread back. If it fell silent, all groups would
+  /// wake up, and be in the next report again.
+  private static final int REPLICAS_PER_TURN = 256;
+
+  private static final Duration TURN_PAUSE = Duration.ofMillis(1);
 
   private record Rate(long operations, long sampledAtNanos, double perSecond) {
     Rate after(long total, long nowNanos) {
@@ -108,54 +116,93 @@ public final class ReplicaReporter implements MemberPoll.Reporter, KeyspaceDuty 
   }
 
   @Override
-  public MemberReport report(long nowNanos, long knownVersion, boolean hasHealth) {
+  public void report(long knownVersion, boolean hasHealth, Consumer<MemberReport> reply) {
     checkSomeOthers();
-    Optional<ActivityJournal.Activity> activity = journal.since(knownVersion - origin);
-    var scope =
-        new MemberReport.Scope(
-            origin + journal.endVersion(),
-            activity.isPresent(),
-            activity.map(ActivityJournal.Activity::removed).orElse(List.of()));
-    List<Keyspace> listed =
-        activity.map(ActivityJournal.Activity::keyspaces).orElseGet(hosted::all);
-    MemberHealth own = health.of(listed, repairWait.get());
-    Set<Long> troubled =
-        own.conditions().stream().map(MemberHealth.Condition::group).collect(Collectors.toSet());
-    List<MemberReport.Replica> replicas = new ArrayList<>();
-    List<Long> held = new ArrayList<>();
-    for (Keyspace keyspace : listed) {
+    new OpenReport(knownVersion, hasHealth, reply).takeTurn();
+  }
+
+  /// Has the version and the stamp of its beginning, so the next report has what changes meanwhile.
+  private final class OpenReport {
+    private final long firstStamp = currentStamp();
+    private final MemberReport.Scope scope;
+    private final Iterator<Keyspace> left;
+    private final boolean hasHealth;
+    private final Consumer<MemberReport> reply;
+    private final List<MemberReport.Replica> replicas = new ArrayList<>();
+    private final Map<Long, MemberHealth.Replica> healths = new TreeMap<>();
+    private final List<MemberHealth.Condition> conditions = new ArrayList<>();
+    private final List<Long> held = new ArrayList<>();
+
+    OpenReport(long knownVersion, boolean hasHealth, Consumer<MemberReport> reply) {
+      Optional<ActivityJournal.Activity> activity = journal.since(knownVersion - origin);
+      this.scope =
+          new MemberReport.Scope(
+              origin + journal.endVersion(),
+              activity.isPresent(),
+              activity.map(ActivityJournal.Activity::removed).orElse(List.of()));
+      this.left =
+          activity.map(ActivityJournal.Activity::keyspaces).orElseGet(hosted::all).iterator();
+      this.hasHealth = hasHealth;
+      this.reply = reply;
+    }
+
+    void takeTurn() {
+      long now = hosted.scheduler().nanoTime();
+      List<Keyspace> listed = new ArrayList<>();
+      while (left.hasNext() && listed.size() < REPLICAS_PER_TURN) {
+        Keyspace keyspace = left.next();
+        if (!keyspace.changes().isEnded()) {
+          listed.add(keyspace);
+          add(keyspace, now);
+        }
+      }
+      health.replicasOf(listed).forEach(each -> healths.put(each.group(), each));
+      if (left.hasNext()) {
+        hosted.scheduler().schedule(TURN_PAUSE, this::takeTurn);
+      } else {
+        reportedAtNanos = now;
+        reply.accept(result());
+      }
+    }
+
+    private void add(Keyspace keyspace, long nowNanos) {
       MemberReport.Replica replica = describe(keyspace, nowNanos);
       replicas.add(replica);
+      boolean isTroubled = conditions.addAll(health.conditionsOf(keyspace));
       if (keyspace.keys().group().heldChange().filter(HeldChange::isDamaged).isPresent()
           || (replica.leads() && !AwaitedLeavers.of(keyspace).isEmpty())) {
         held.add(replica.group());
       }
-      if (replica.rest().equals(MemberReport.Rest.NONE)
+      if (isTroubled
+          || replica.rest().equals(MemberReport.Rest.NONE)
           || replica.operationsPerSecond() > 0
-          || keyspace.entry().placement().isMoving()
-          || troubled.contains(replica.group())) {
+          || keyspace.entry().placement().isMoving()) {
         journal.note(keyspace);
       }
     }
-    reportedAtNanos = nowNanos;
-    return new MemberReport(
-        acceptsReplicas.getAsBoolean(),
-        replicas,
-        held,
-        currentStamp(),
-        leaders.announcedChecksum(),
-        hasHealth ? own.encode() : Bytes.EMPTY,
-        space.disk(),
-        space.limitedGroups(),
-        !hosted.hasRoomForReplica(),
-        scope);
+
+    private MemberReport result() {
+      return new MemberReport(
+          acceptsReplicas.getAsBoolean(),
+          replicas,
+          held,
+          firstStamp,
+          leaders.announcedChecksum(),
+          hasHealth
+              ? health.of(List.copyOf(healths.values()), conditions, repairWait.get()).encode()
+              : Bytes.EMPTY,
+          space.disk(),
+          space.limitedGroups(),
+          !hosted.hasRoomForReplica(),
+          scope);
+    }
   }
 
   private void checkSomeOthers() {
     List<Keyspace> all = hosted.all();
     for (int left = Math.min(CHECKS_PER_REPORT, all.size()); left > 0; left--) {
       nextChecked = (nextChecked + 1) % all.size();
-      if (health.hasConditions(all.get(nextChecked))) {
+      if (!health.conditionsOf(all.get(nextChecked)).isEmpty()) {
         journal.note(all.get(nextChecked));
       }
     }
@@ -169,7 +216,9 @@ public final class ReplicaReporter implements MemberPoll.Reporter, KeyspaceDuty 
     Rate rate =
         earlier == null
             ? new Rate(operations, nowNanos, 0)
-            : earlier.after(earlier.operations, reportedAtNanos).after(operations, nowNanos);
+            : earlier
+                .after(earlier.operations, Math.max(earlier.sampledAtNanos, reportedAtNanos))
+                .after(operations, nowNanos);
     if (status.configuration().isVoter(status.self())) { // a learner replays old operations
       rates.put(keyspace, rate);
     }
