@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Engine;
+import io.quorate.protocol.EngineOptions;
 import io.quorate.protocol.Event;
 import io.quorate.protocol.Event.ChangeRefused.Reason;
 import io.quorate.protocol.Input;
@@ -287,5 +288,23 @@ class EngineConformanceTest {
     group.pass(2 * SECOND);
     group.expire(id, Timer.ELECTION);
     assertThat(group.status(id).leads()).isTrue();
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("engines")
+  void a_leader_asks_again_for_entries_that_did_not_fit_into_the_window(
+      String name, Protocol engine) {
+    Group group = led(engine, 3, 0);
+    group.pause(THREE);
+    String large = "x".repeat(EngineOptions.DEFAULT.maxMessageBytes());
+    for (int i = 0; i < 20; i++) {
+      group.input(ONE, group.propose(large));
+    }
+    group.engine(ONE).evict(group.status(ONE).commitIndex());
+    group.goOn(THREE, Timer.HEARTBEAT);
+    assertThat(group.events(ONE)).filteredOn(Event.EntriesNeeded.class::isInstance).hasSize(1);
+
+    group.expire(ONE, Timer.HEARTBEAT);
+    assertThat(group.events(ONE)).filteredOn(Event.EntriesNeeded.class::isInstance).hasSize(2);
   }
 }

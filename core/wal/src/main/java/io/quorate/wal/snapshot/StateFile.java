@@ -11,11 +11,11 @@ import io.quorate.wal.WriteMeter;
 import java.io.IOException;
 import java.lang.ref.Cleaner;
 import java.lang.ref.Reference;
-import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apiguardian.api.API;
@@ -45,6 +45,10 @@ public final class StateFile {
 
   /// Their buffer has room for this number of pages like the first one, and grows so far.
   private static final int GROWTH = 8;
+
+  /// A buffer that some file has left at its [#sync]. Hundreds of files take turns to write a few
+  /// pages, and would each allocate their own.
+  private static final AtomicReference<byte @Nullable []> SPARE_BUFFER = new AtomicReference<>();
 
   /// State files and snapshots are synced after so many bytes. The syncs of the log, and of other
   /// nodes on the same disk, wait behind each of these syncs, so they have to be short.
@@ -134,10 +138,6 @@ public final class StateFile {
   private final NavigableMap<Long, Long> digests = new ConcurrentSkipListMap<>();
 
   private volatile Tail tail;
-
-  /// The buffer of the tail at the last [#sync]. Nothing may follow for a long time, so the garbage
-  /// collector may take it. A busy file uses it again before that.
-  private WeakReference<byte[]> lastBuffer = new WeakReference<>(null);
 
   private long synced;
 
@@ -317,9 +317,8 @@ public final class StateFile {
     return tail.blocks;
   }
 
-  private ByteBuffer emptyBuffer(int needed) {
-    byte[] last = lastBuffer.get();
-    lastBuffer.clear();
+  private static ByteBuffer emptyBuffer(int needed) {
+    byte[] last = SPARE_BUFFER.getAndSet(null);
     return last != null && last.length >= needed
         ? ByteBuffer.wrap(last)
         : ByteBuffer.allocate(Math.max(needed, Math.min(GROWTH * needed, WRITE_BYTES)));
@@ -380,8 +379,11 @@ public final class StateFile {
     InvariantViolation.unless(
         synced == length(), "%s is synced up to %d of %d bytes", path, synced, length());
     if (tail.blocks.capacity() > 0) {
-      lastBuffer = new WeakReference<>(tail.blocks.array());
+      byte[] buffer = tail.blocks.array();
       tail = new Tail(tail.offset, ByteBuffer.allocate(0));
+      if (buffer.length <= WRITE_BYTES) {
+        SPARE_BUFFER.set(buffer);
+      }
     }
     return part(length(), digest);
   }

@@ -37,7 +37,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated // all files share a buffer
 class StateFileTest {
   private static final long GROUP = 3;
 
@@ -201,7 +203,7 @@ class StateFileTest {
   }
 
   @Test
-  void one_buffer_serves_all_writes_while_the_collector_leaves_it() throws IOException {
+  void one_buffer_serves_all_files_that_take_turns() throws IOException {
     Set<Object> buffers = Collections.newSetFromMap(new IdentityHashMap<>());
     DiskFile target = disk.create("file");
     DiskFile observed =
@@ -222,15 +224,18 @@ class StateFileTest {
                 new Class<?>[] {Disk.class},
                 (_, method, arguments) ->
                     method.getName().equals("create") ? observed : method.invoke(disk, arguments));
-    StateFile file = StateFile.create(creating, GROUP, 1, new WriteMeter());
-    for (int i = 0; i < 200; i++) {
-      file.append(page(4096).asBuffer());
-      if (i % 50 == 49) {
-        var _ = file.sync();
+    List<StateFile> files = new ArrayList<>();
+    for (int number = 1; number <= 4; number++) {
+      files.add(StateFile.create(creating, GROUP, number, new WriteMeter()));
+      for (int i = 0; i < 50; i++) {
+        files.getLast().append(page(4096).asBuffer());
+      }
+      var _ = files.getLast().sync();
+      if (number == 1) {
+        buffers.clear();
       }
     }
-    assertThat(disk.count(Kind.WRITE)).isGreaterThan(4);
-    assertThat(buffers.size()).isEqualTo(1);
+    assertThat(buffers).hasSize(1);
   }
 
   /// Two pages do not fit into the buffer, so each one overwrites the one that is being read.
