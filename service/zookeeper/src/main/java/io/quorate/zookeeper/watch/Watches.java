@@ -32,7 +32,11 @@ public final class Watches<W> {
 
   /// The number of watches.
   public long count() {
-    return tables.values().stream().mapToLong(WatchTable::size).sum();
+    long count = 0;
+    for (WatchTable<W> table : tables.values()) {
+      count += table.size();
+    }
+    return count;
   }
 
   /// The number of watchers.
