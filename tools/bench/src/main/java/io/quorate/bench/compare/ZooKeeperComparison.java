@@ -26,6 +26,9 @@ final class ZooKeeperComparison {
   /// A round ends when its servers have been idle for so long.
   private static final Duration IDLE = Duration.ofMillis(200);
 
+  /// Many clients do not warm up the code that runs once for each batch.
+  private static final int SINGLE_WARM_UP_DIVISOR = 5;
+
   private final ZooKeeperServers ours;
   private final ZooKeeperServers theirs;
   private final int valueSize;
@@ -50,7 +53,7 @@ final class ZooKeeperComparison {
     prepare(ours);
     prepare(theirs);
     for (Workload workload : WORKLOADS) {
-      long unmeasured = workload.requests(warmUp);
+      long unmeasured = Math.max(1, workload.single() ? warmUp / SINGLE_WARM_UP_DIVISOR : warmUp);
       round(ours, workload, unmeasured);
       round(theirs, workload, unmeasured);
       List<Map<Metric, Double>> ourRounds = new ArrayList<>();
