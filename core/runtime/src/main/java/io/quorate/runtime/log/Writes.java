@@ -37,8 +37,6 @@ public final class Writes {
       List<Consumer<RecordLocation>> indexers,
       List<Runnable> completions) {}
 
-  private static final Consumer<RecordLocation> NOT_INDEXED = _ -> {};
-
   private final Ports.Log log;
   private final long bytesMax;
   private final AtomicLong durable = new AtomicLong();
@@ -85,7 +83,7 @@ public final class Writes {
   }
 
   public void add(LogRecord record) {
-    add(record, NOT_INDEXED);
+    add(record, _ -> {});
   }
 
   /// @param indexer gets the record's location before any action learns that it is durable
