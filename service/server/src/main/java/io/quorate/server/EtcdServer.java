@@ -34,6 +34,7 @@ import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.keyspace.hosting.DefaultKeyspace;
 import io.quorate.server.keyspace.request.KeyspaceRequests;
+import io.quorate.server.members.health.CatchUp;
 import io.quorate.server.members.health.FindingMetrics;
 import io.quorate.server.members.identity.LocalMember;
 import io.quorate.server.members.identity.MemberInquiry;
@@ -120,6 +121,7 @@ public final class EtcdServer implements AutoCloseable {
   private final ServerPorts ports;
   private final FileBudget files;
   private final long extraFiles;
+  private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private final CompletableFuture<Void> dismissal;
@@ -294,9 +296,12 @@ public final class EtcdServer implements AutoCloseable {
   /// would wait. A founder's first start has nothing to catch up with.
   private void holdClientsWhileCatchingUp() {
     if (!node.localMember().founder() || core.clusterState().members().size() > 1) {
-      CompletableFuture<Void> caughtUp = new CompletableFuture<>();
       ports.holdClientsUntil(caughtUp);
       core.members().readiness().afterCatchingUp(() -> caughtUp.complete(null));
+      // The limit also holds while the node's thread is busy.
+      var _ = caughtUp.completeOnTimeout(null, CatchUp.WAIT_MAX.toNanos(), TimeUnit.NANOSECONDS);
+    } else {
+      caughtUp.complete(null);
     }
   }
 
@@ -405,7 +410,7 @@ public final class EtcdServer implements AutoCloseable {
       ForcedNewCluster.useUp(options);
       KeyspaceBackup.deleteLeftovers(options.dataFolder());
       EtcdServer server = new EtcdServer(auto.options(), bounds, accounts, tls, tokens, node);
-      server.core.publish(founders(auto.options(), node.localMember()), server::completeReady);
+      server.core.publish(founders(auto.options(), node.localMember()), server::onPublished);
       return server;
     } catch (IOException e) {
       node.live().close();
@@ -440,6 +445,15 @@ public final class EtcdServer implements AutoCloseable {
     return id == 0 ? newId(random) : id;
   }
 
+  private void onPublished() {
+    var _ =
+        caughtUp.thenRun(() -> {
+          if (!closing) {
+            completeReady();
+          }
+        });
+  }
+
   /// Logs the same lines as etcd, because scripts wait for them.
   private void completeReady() {
     LOG.info("published local member to cluster through raft");
@@ -453,7 +467,8 @@ public final class EtcdServer implements AutoCloseable {
     ready.complete(null);
   }
 
-  /// Completes when the cluster has a leader and this server has published its addresses.
+  /// Completes when the cluster has a leader, and this server has published its addresses and
+  /// admits clients.
   public CompletableFuture<Void> ready() {
     return ready.copy();
   }

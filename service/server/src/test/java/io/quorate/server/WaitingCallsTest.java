@@ -40,6 +40,11 @@ class WaitingCallsTest {
   @BeforeEach
   void start() {
     server = TestServer.withoutQuorum(folder, TestServer.TIGHT);
+    // gRPC clients are held for some seconds after a start.
+    var _ =
+        MaintenanceGrpc.newBlockingStub(server.channel())
+            .withDeadlineAfter(30, TimeUnit.SECONDS)
+            .status(StatusRequest.getDefaultInstance());
     server.occupyReaders(released);
   }
 

@@ -72,13 +72,17 @@ public final class OpenStreams {
         Errors.REPLICA_STUCK);
   }
 
-  /// Ends the calls that need further changes of a keyspace whose replica gets none any more.
+  /// Ends the calls that need further changes of a keyspace whose replica gets none any more. A
+  /// waiter that is not lasting is left to its handler, whose failure lets it be forwarded.
   ///
   /// @param isRemoved gets the name of a keyspace
   public void loseReplica(Predicate<String> isRemoved) {
     end(call -> needsChanges(call) && isRemoved.test(call.keyspace()), Errors.NOT_SERVED_HERE);
     abort(
-        call -> call instanceof UnaryCall<?, ?> && isRemoved.test(call.keyspace()),
+        call ->
+            call instanceof UnaryCall<?, ?>
+                && call.attachment().isLasting()
+                && isRemoved.test(call.keyspace()),
         Errors.NOT_SERVED_HERE);
   }
 

@@ -35,6 +35,7 @@ class AbortedWaiterTest {
         .begin(List.of(streams::add, Call::execute));
 
     streams.abort("another keyspace"::equals);
+    streams.loseReplica(_ -> true); // it is not lasting, and an abort would not forward it
     assertThat(response).isNotDone();
 
     streams.abort(_ -> true);

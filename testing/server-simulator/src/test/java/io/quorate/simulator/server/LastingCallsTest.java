@@ -133,6 +133,25 @@ class LastingCallsTest {
     }
   }
 
+  @Test
+  void a_watch_whose_users_were_confirmed_is_resumed_after_they_change() {
+    try (PlacedKeyspace keyspace = new PlacedKeyspace(1, EngineName.RAFT, List.of(new NodeId(5)))) {
+      List<Machine> majority = IntStream.of(2, 3, 4).mapToObj(keyspace.world::machine).toList();
+      majority.forEach(Machine::kill);
+      keyspace.world.advance(Duration.ofSeconds(8));
+      var watch = watch(keyspace, false);
+      keyspace.world.await("the watcher", PlacedKeyspace.LONG, () -> !watch.responses.isEmpty());
+      majority.forEach(Machine::start);
+      keyspace.world.advance(Duration.ofSeconds(8));
+      var _ =
+          keyspace.call(
+              AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName("new").build());
+      keyspace.beginMove(4);
+      keyspace.awaitMove();
+      assertGetsNextChange(keyspace, watch);
+    }
+  }
+
   private static SingleCall<?, WatchResponse> watch(
       PlacedKeyspace keyspace, boolean requiresLeader) {
     CheckedWatchStream stream = new CheckedWatchStream(keyspace, 1, requiresLeader);

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.quorate.bytes.Bytes;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -28,6 +29,7 @@ public final class Attachment {
   private final Origin origin;
   private final Checkpoint start;
   private final Consumer<Checkpoint> reports;
+  private final CompletableFuture<Boolean> givenUp = new CompletableFuture<>();
   private Bytes position;
   private Checkpoint latest;
   private volatile boolean isEstablished;
@@ -69,14 +71,14 @@ public final class Attachment {
 
   /// This replica serves the call. To be called before the first response.
   public void establish(long group) {
-    establish(group, 0);
+    establish(group, 0, 0);
   }
 
   /// As [#establish(long)], for a call that waits for a lock.
-  public void establish(long group, long lease) {
+  public void establish(long group, long lease, long keyRevision) {
     if (isLasting() && !isEstablished) {
       synchronized (this) {
-        report(new Checkpoint(group, latest.user(), latest.unconfirmedUsers(), lease));
+        report(new Checkpoint(group, latest.user(), latest.unconfirmedUsers(), lease, keyRevision));
       }
     }
   }
@@ -95,7 +97,12 @@ public final class Attachment {
   /// See [Checkpoint#user].
   public void noteUser(String user) {
     update(known ->
-        new Checkpoint(known.group(), Optional.of(user), known.unconfirmedUsers(), known.lease()));
+        new Checkpoint(
+            known.group(),
+            Optional.of(user),
+            known.unconfirmedUsers(),
+            known.lease(),
+            known.keyRevision()));
   }
 
   /// See [Checkpoint#unconfirmedUsers].
@@ -103,7 +110,8 @@ public final class Attachment {
     update(known ->
         version.isPresent() && known.unconfirmedUsers().isPresent()
             ? known
-            : new Checkpoint(known.group(), known.user(), version, known.lease()));
+            : new Checkpoint(
+                known.group(), known.user(), version, known.lease(), known.keyRevision()));
   }
 
   private void update(UnaryOperator<Checkpoint> change) {
@@ -136,5 +144,15 @@ public final class Attachment {
   /// Whether the call has ended here, but probably continues at another replica.
   public boolean continuesElsewhere() {
     return isBroken && (isEstablished || isResumed());
+  }
+
+  /// No other replica is expected to continue the call any more.
+  public void giveUp() {
+    givenUp.complete(true);
+  }
+
+  /// Runs the action once, after [#giveUp]. Only for a lasting call.
+  public void onGiveUp(Runnable action) {
+    var _ = givenUp.thenRun(action);
   }
 }

@@ -11,12 +11,19 @@ public class DeferredRequests<Q> implements Requests<Q> {
   private final Queue<Consumer<Requests<Q>>> waiting = new ArrayDeque<>();
   private volatile @Nullable Requests<Q> target;
 
-  /// The next request may come while the one before is passed on.
-  public synchronized void passTo(Requests<Q> requests) {
-    for (var event = waiting.poll(); event != null; event = waiting.poll()) {
+  /// The next request may come while the one before is passed on. The receiver runs without this
+  /// lock, because another thread may hold the receiver's own while it cancels the call.
+  public void passTo(Requests<Q> requests) {
+    for (var event = nextOrConnect(requests); event != null; event = nextOrConnect(requests)) {
       event.accept(requests);
     }
-    target = requests;
+  }
+
+  private synchronized @Nullable Consumer<Requests<Q>> nextOrConnect(Requests<Q> requests) {
+    if (waiting.isEmpty()) {
+      target = requests;
+    }
+    return waiting.poll();
   }
 
   private void pass(Consumer<Requests<Q>> event) {

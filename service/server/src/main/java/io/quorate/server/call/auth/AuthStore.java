@@ -3,6 +3,7 @@ package io.quorate.server.call.auth;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.Outcome;
+import io.quorate.server.base.rpc.Attachment;
 import io.quorate.server.cluster.AuthAnswer;
 import io.quorate.server.cluster.AuthCommand;
 import io.quorate.server.cluster.AuthState;
@@ -16,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -76,7 +78,8 @@ public final class AuthStore {
   /// Everything that was acknowledged before this time is in the state, if it is confirmed.
   private volatile long currentAt;
 
-  /// The calls that began without a leader, by the action that ends them.
+  /// The calls that began without a leader, by the action that ends them. Its lock keeps the
+  /// entries in step with the checkpoints of their calls.
   private final Map<Runnable, Unconfirmed> unconfirmed = new ConcurrentHashMap<>();
 
   /// The replies of [#refreshUnlessCutOff] that have not been called.
@@ -84,7 +87,7 @@ public final class AuthStore {
       Collections.synchronizedSet(new LinkedHashSet<>());
 
   /// The users with which a call began, and when.
-  private record Unconfirmed(AuthState state, long begun) {}
+  private record Unconfirmed(AuthState state, long begun, Attachment attachment) {}
 
   /// @param state the state of the group `cluster`
   /// @param isolationMax how long this server may be without a leader before it no longer relies on
@@ -178,8 +181,17 @@ public final class AuthStore {
   ///
   /// @param used the state that allowed the call
   /// @param end may be called on the node's thread
-  public void endUnlessConfirmed(AuthState used, Runnable end) {
-    unconfirmed.putIfAbsent(end, new Unconfirmed(used, scheduler.nanoTime()));
+  /// @param attachment has the version of `used` in its checkpoint until the confirmation
+  public void endUnlessConfirmed(AuthState used, Runnable end, Attachment attachment) {
+    synchronized (unconfirmed) {
+      unconfirmed.putIfAbsent(end, new Unconfirmed(used, scheduler.nanoTime(), attachment));
+      attachment.noteUnconfirmedUsers(OptionalLong.of(versionOf(used)));
+    }
+  }
+
+  /// As in etcd, enabling the users does not raise their revision.
+  public static long versionOf(AuthState state) {
+    return 2 * state.revision() + (state.enabled() ? 1 : 0);
   }
 
   /// To be called when a call has ended.
@@ -227,8 +239,13 @@ public final class AuthStore {
     }
     unconfirmed.forEach((end, call) -> {
       if (time - call.begun >= 0) {
-        unconfirmed.remove(end);
-        if (!call.state.equals(state.auth())) {
+        if (call.state.equals(state.auth())) {
+          synchronized (unconfirmed) {
+            unconfirmed.remove(end);
+            call.attachment.noteUnconfirmedUsers(OptionalLong.empty());
+          }
+        } else {
+          unconfirmed.remove(end);
           end.run();
         }
       }

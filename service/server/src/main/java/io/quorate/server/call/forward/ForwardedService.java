@@ -186,7 +186,7 @@ public final class ForwardedService {
 
   /// The rule that the forwarding member has for its own replicas.
   private boolean isLeaderless(Keyspace replica, ApiMethod<?, ?> method, boolean isResumed) {
-    return method.handler() instanceof Handler.Unary<?, ?> && !isResumed
+    return (method.handler() instanceof Handler.Unary<?, ?> && !isResumed)
         ? replica.status().engine().leader().isEmpty()
         : replica.withoutLeaderFor().compareTo(parts.withoutLeaderMax()) >= 0;
   }

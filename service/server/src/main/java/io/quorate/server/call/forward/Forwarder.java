@@ -61,7 +61,9 @@ public final class Forwarder {
     }
     switch (call) {
       case UnaryCall<?, ?> unary
-          when unary.work().effect() == Effect.WAIT && !call.attachment().isLasting() ->
+          when unary.work().effect() == Effect.WAIT
+              && !call.attachment().isLasting()
+              && parts.canResume().getAsBoolean() ->
           new LastingWait<>(parts, detached, unary).attach();
       case StreamCall<?, ?> stream when !call.attachment().isLasting() -> beginStream(stream);
       case UnaryCall<?, ?> unary -> routeUnary(unary);

@@ -2,6 +2,7 @@ package io.quorate.server.call.forward;
 
 import io.grpc.Status;
 import io.quorate.bytes.Bytes;
+import io.quorate.server.base.rpc.Attachment;
 import io.quorate.server.base.rpc.Errors;
 import io.quorate.server.base.rpc.Reply;
 import io.quorate.server.call.Repeat;
@@ -17,6 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class LastingWait<Q, A> extends LastingCall {
   private final UnaryCall<Q, A> client;
   private volatile CompletableFuture<Boolean> innerAbandoned = new CompletableFuture<>();
+  private volatile Optional<Attachment> lastFailed = Optional.empty();
   private volatile boolean isAbandoned;
   private volatile boolean mayHaveEffect;
   private final AtomicBoolean followsClient = new AtomicBoolean();
@@ -43,6 +45,7 @@ final class LastingWait<Q, A> extends LastingCall {
 
   @Override
   void finish(Status error) {
+    lastFailed.ifPresent(Attachment::giveUp);
     client.fail(mayHaveEffect ? error.withCause(null) : error);
   }
 
@@ -63,6 +66,7 @@ final class LastingWait<Q, A> extends LastingCall {
 
     @Override
     public void fail(Status status) {
+      lastFailed = Optional.of(call.attachment());
       if (!Errors.isWithoutEffect(status)) {
         mayHaveEffect = true;
       }

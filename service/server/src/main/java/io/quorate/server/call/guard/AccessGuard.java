@@ -98,18 +98,13 @@ public final class AccessGuard {
         call.continueRead(
             outcome,
             latest -> {
-              if (versionOf(latest.state()) == version) {
+              if (AuthStore.versionOf(latest.state()) == version) {
                 call.attachment().noteUnconfirmedUsers(OptionalLong.empty());
                 call.answerBy(threads, call::proceed);
               } else {
                 call.fail(StreamAccess.USERS_CHANGED);
               }
             }));
-  }
-
-  /// As in etcd, enabling the users does not raise their revision.
-  private static long versionOf(AuthState state) {
-    return 2 * state.revision() + (state.enabled() ? 1 : 0);
   }
 
   /// Executes a request of a stream, or refuses it.
@@ -238,8 +233,7 @@ public final class AccessGuard {
       }
       Authorization known = users.latest();
       if (work.effect() == Effect.FOLLOW) {
-        users.endUnlessConfirmed(known.state(), stream.end());
-        call.attachment().noteUnconfirmedUsers(OptionalLong.of(versionOf(known.state())));
+        users.endUnlessConfirmed(known.state(), stream.end(), call.attachment());
       }
       return tryWith(known);
     }

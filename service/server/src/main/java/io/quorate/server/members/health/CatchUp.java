@@ -5,11 +5,11 @@ import java.time.Duration;
 /// Decides when a server that has started takes clients: when it has caught up in each group that
 /// has a leader, and its node's thread has worked off the backlog. It waits only briefly for groups
 /// without a leader, since a server without a quorum can still serve reads.
-final class CatchUp {
+public final class CatchUp {
   static final Duration INTERVAL = Duration.ofMillis(50);
 
   /// Below the ten seconds that a port allows for a handshake.
-  static final Duration WAIT_MAX = Duration.ofSeconds(8);
+  public static final Duration WAIT_MAX = Duration.ofSeconds(8);
 
   /// A leader that exists makes itself known within so many polls. They are counted instead of the
   /// time, in which a busy thread may not have read its messages.

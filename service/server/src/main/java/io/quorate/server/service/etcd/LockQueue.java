@@ -117,7 +117,12 @@ final class LockQueue {
             Place place = new Place(name, key, response.revision(), lease, response.revision());
             boolean isAlone = ((KvResponse.Range) response.responses().get(1)).count() == 1;
             new Turn(place, reply, done).begin(isAlone);
-          } else if (leavesKeyAlone(reply)) {
+          } else if (reply.attachment().isBroken()) {
+            reply.drop();
+          } else if (reply.isAbandoned()) {
+            if (reply.attachment().isResumed()) { // the former replica may be down
+              deleteUnlessWritten(key, reply.attachment().start().keyRevision(), () -> {});
+            }
             reply.drop();
           } else {
             takeOver(name, found(response, 0), value, reply, done);
@@ -125,9 +130,26 @@ final class LockQueue {
         });
   }
 
-  /// A resumed call that is abandoned still takes its key over, since nobody else deletes it.
-  private static boolean leavesKeyAlone(OpenCall call) {
-    return call.attachment().isBroken() || (call.isAbandoned() && !call.attachment().isResumed());
+  /// Repeats a deletion that fails, for example without a leader. Otherwise all clients behind this
+  /// one would wait until its lease ends, and it may renew that for ever.
+  ///
+  /// @param revision at which the leaving call has written the key
+  /// @param then runs after the first attempt
+  private void deleteUnlessWritten(Bytes key, long revision, Runnable then) {
+    Compare isUnchanged = new Compare(key, Relation.EQUAL, new Operand.ModRevision(revision));
+    keyspace
+        .requests()
+        .writeRepeatedly(
+            new Command.Txn(List.of(isUnchanged), List.of(new Command.DeleteRange(key)), List.of()),
+            status -> {
+              then.run();
+              if (!Errors.isStopped(status)) {
+                scheduler.schedule(
+                    LEAVE_BACKOFF.pause(scheduler::random),
+                    () -> deleteUnlessWritten(key, revision, () -> {}));
+              }
+            },
+            _ -> then.run());
   }
 
   /// Continues in the place of an earlier call.
@@ -215,7 +237,7 @@ final class LockQueue {
       if (isFirst) {
         acquire(place.revision);
       } else {
-        client.attachment().establish(keyspace.entry().group(), place.lease);
+        client.attachment().establish(keyspace.entry().group(), place.lease, place.revision);
         await();
       }
     }
@@ -327,34 +349,15 @@ final class LockQueue {
       synchronized (this) {
         cancelSignal.run();
       }
-      Compare isUnchanged =
-          new Compare(place.key, Relation.EQUAL, new Operand.ModRevision(place.revision));
-      Command.Txn deletion =
-          new Command.Txn(
-              List.of(isUnchanged), List.of(new Command.DeleteRange(place.key)), List.of());
       if (client.attachment().continuesElsewhere()) {
+        client
+            .attachment()
+            .onGiveUp(() -> deleteUnlessWritten(place.key, place.revision, () -> {}));
         then.run();
-        scheduler.schedule(RESUMPTION_MAX, () -> delete(deletion, () -> {}));
+        scheduler.schedule(RESUMPTION_MAX, client.attachment()::giveUp);
       } else {
-        delete(deletion, then);
+        deleteUnlessWritten(place.key, place.revision, then);
       }
-    }
-
-    /// Repeats a deletion that fails, for example without a leader. Otherwise all clients behind
-    /// this one would wait until its lease ends, and it may renew that for ever.
-    private void delete(Command.Txn deletion, Runnable then) {
-      keyspace
-          .requests()
-          .writeRepeatedly(
-              deletion,
-              status -> {
-                then.run();
-                if (!Errors.isStopped(status)) {
-                  scheduler.schedule(
-                      LEAVE_BACKOFF.pause(scheduler::random), () -> delete(deletion, () -> {}));
-                }
-              },
-              _ -> then.run());
     }
 
     /// The client gets the error when it has left the queue. A server that stops waits for that.

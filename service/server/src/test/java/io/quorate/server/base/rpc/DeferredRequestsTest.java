@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class DeferredRequestsTest {
@@ -31,6 +33,21 @@ class DeferredRequestsTest {
 
     @Override
     public void fail(Status status) {}
+  }
+
+  /// That thread may hold a lock which the request needs.
+  @Test
+  void another_thread_does_not_wait_for_the_request_that_is_passed_on() {
+    DeferredRequests<String> requests = new DeferredRequests<>();
+    requests.request(
+        "a",
+        () ->
+            CompletableFuture.runAsync(requests::end, Thread.ofPlatform()::start)
+                .orTimeout(10, TimeUnit.SECONDS)
+                .join());
+    Target target = new Target();
+    requests.passTo(target);
+    assertThat(target.executed).containsExactly("a", "end");
   }
 
   /// The JSON gateway has all requests of a body, and passes each when the one before is executed.

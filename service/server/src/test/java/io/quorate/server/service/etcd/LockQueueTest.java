@@ -11,7 +11,10 @@ import io.quorate.kv.RangeResult;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.Outcome;
+import io.quorate.server.base.rpc.Attachment;
+import io.quorate.server.base.rpc.Checkpoint;
 import io.quorate.server.base.rpc.ClientTask;
+import io.quorate.server.base.rpc.Errors;
 import io.quorate.server.base.rpc.Reply;
 import io.quorate.server.base.rpc.WorkerThreads;
 import io.quorate.server.cluster.FeatureSupport;
@@ -145,6 +148,22 @@ class LockQueueTest {
 
     long token() throws Exception {
       return acquired.get(20, TimeUnit.SECONDS).created();
+    }
+  }
+
+  /// The part of a lasting call that one replica serves.
+  private static final class AttachedCall extends Call {
+    final CompletableFuture<Checkpoint> checkpoint = new CompletableFuture<>();
+    private final Attachment attachment;
+
+    AttachedCall(Checkpoint start) {
+      attachment =
+          new Attachment(Attachment.Origin.THIS_MEMBER, start, Bytes.EMPTY, checkpoint::complete);
+    }
+
+    @Override
+    public Attachment attachment() {
+      return attachment;
     }
   }
 
@@ -353,6 +372,34 @@ class LockQueueTest {
     Call waiting = enter(stopping, CLIENT);
     stopping.changes.stop("stopped");
     assertThat(waiting.failed.get(20, TimeUnit.SECONDS).getDescription()).isEqualTo("stopped");
+    assertThat(isInQueue(CLIENT)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_client_that_gives_up_between_two_replicas_leaves_unless_it_has_called_again(
+      boolean callsAgain) throws Exception {
+    enter(server, HOLDER);
+    AttachedCall lost = new AttachedCall(Checkpoint.INITIAL);
+    enter(Server.paused(), CLIENT, lost);
+    unlock(HOLDER);
+    if (callsAgain) {
+      assertThat(enter(server, CLIENT).token()).isPositive();
+    }
+    Call resumed = new AttachedCall(lost.checkpoint.get());
+    resumed.abandon();
+    enter(server, CLIENT, resumed);
+    assertThat(isInQueue(CLIENT)).isEqualTo(callsAgain);
+  }
+
+  @Test
+  void a_detached_waiter_leaves_as_soon_as_its_member_gives_it_up() throws Exception {
+    enter(server, HOLDER);
+    Call waiting = enter(server, CLIENT, new AttachedCall(Checkpoint.INITIAL));
+    waiting.attachment().noteFailure(Errors.NO_LEADER);
+    waiting.abandon();
+    assertThat(isInQueue(CLIENT)).isTrue();
+    waiting.attachment().giveUp();
     assertThat(isInQueue(CLIENT)).isFalse();
   }
 
