@@ -33,6 +33,9 @@ final class Members {
     void read(ArchivePage page) throws IOException;
   }
 
+  /// @param member the one that has answered; see [Members#memberOf]
+  record Answer<R>(int member, R value) {}
+
   /// Stands for the calls that concern no keyspace.
   private static final long CLUSTER = 0;
 
@@ -46,7 +49,8 @@ final class Members {
     this.clients = List.copyOf(clients);
   }
 
-  private int memberOf(long group) {
+  /// The index of the member at which a keyspace is read next.
+  int memberOf(long group) {
     return chosen.getOrDefault(group, chosen.getOrDefault(CLUSTER, 0));
   }
 
@@ -57,12 +61,16 @@ final class Members {
     chosen.put(group, (member + 1) % clients.size());
   }
 
+  private <R> R askCluster(Function<EtcdClient, R> call) {
+    return ask(CLUSTER, call).value();
+  }
+
   /// Tries each member once.
-  private <R> R ask(long group, Function<EtcdClient, R> call) {
+  private <R> Answer<R> ask(long group, Function<EtcdClient, R> call) {
     for (int attempt = 1; ; attempt++) {
       int member = memberOf(group);
       try {
-        return call.apply(clients.get(member));
+        return new Answer<>(member, call.apply(clients.get(member)));
       } catch (EtcdException e) {
         leave(group, member);
         if (attempt == clients.size()) {
@@ -77,25 +85,20 @@ final class Members {
   }
 
   ClusterDescription describe(DescribeClusterRequest request) {
-    return ask(CLUSTER, client -> client.call(ArchivesGrpc.getDescribeMethod(), request));
+    return askCluster(client -> client.call(ArchivesGrpc.getDescribeMethod(), request));
   }
 
   ClusterSettings settings() {
-    return ask(
-        CLUSTER,
-        client ->
-            client
-                .readAll(
-                    ArchivesGrpc.getReadSettingsMethod(), ReadSettingsRequest.getDefaultInstance())
-                .getLast());
+    return askCluster(client ->
+        client
+            .readAll(ArchivesGrpc.getReadSettingsMethod(), ReadSettingsRequest.getDefaultInstance())
+            .getLast());
   }
 
   /// The last report of an archive.
   Optional<ArchiveStatus> statusOf(String location) {
-    return ask(
-            CLUSTER,
-            client ->
-                client.call(ArchivesGrpc.getListMethod(), ListArchivesRequest.getDefaultInstance()))
+    return askCluster(client ->
+            client.call(ArchivesGrpc.getListMethod(), ListArchivesRequest.getDefaultInstance()))
         .getArchivesList()
         .stream()
         .filter(each -> each.getLocation().equals(location))
@@ -106,7 +109,7 @@ final class Members {
     return clients.get(memberOf(CLUSTER)).call(ArchivesGrpc.getReportMethod(), status);
   }
 
-  KeyspacePosition position(Entry keyspace, ReadPositionRequest request) {
+  Answer<KeyspacePosition> position(Entry keyspace, ReadPositionRequest request) {
     return ask(
         keyspace.group(),
         client ->

@@ -22,7 +22,9 @@ import java.util.stream.Collectors;
 /// Thread-safe.
 final class Positions {
   /// @param restMark of a description that has ended before the read began
-  private record Known(long restMark, ReadPositionRequest request, KeyspacePosition position) {
+  /// @param member the one that was read. No other one keeps the next changes
+  private record Known(
+      long restMark, int member, ReadPositionRequest request, KeyspacePosition position) {
     /// The position also serves a request that has learnt its leases since.
     boolean answers(ReadPositionRequest next) {
       return request.equals(next)
@@ -58,11 +60,12 @@ final class Positions {
         requests.apply(keyspace).toBuilder().setHoldTransactions(holdsTransactions).build();
     known.remove(keyspace.group());
     lastReads.put(keyspace.group(), readCount.incrementAndGet());
-    KeyspacePosition position = members.position(keyspace, request);
+    Members.Answer<KeyspacePosition> answer = members.position(keyspace, request);
+    KeyspacePosition position = answer.value();
     if (restMark != null
         && position.getRevision() == request.getArchivedRevision()
         && position.getLeasesCount() == 0) {
-      known.put(keyspace.group(), new Known(restMark, request, position));
+      known.put(keyspace.group(), new Known(restMark, answer.member(), request, position));
     }
     return position;
   }
@@ -81,7 +84,8 @@ final class Positions {
       Known last = known.get(keyspace.group());
       Long mark = marks.get(keyspace.group());
       if (last != null && mark != null && mark == last.restMark) {
-        if (last.answers(requests.apply(keyspace))) {
+        if (last.member == members.memberOf(keyspace.group())
+            && last.answers(requests.apply(keyspace))) {
           confirmed.put(keyspace.group(), last.position);
         }
       }

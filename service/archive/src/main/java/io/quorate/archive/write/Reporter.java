@@ -8,15 +8,18 @@ import io.quorate.archive.format.Point;
 import io.quorate.archive.format.Span;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Tells the cluster of an archiver's start, its points and its failures, for its findings, metrics
 /// and console.
 final class Reporter {
-  /// Keeps a report well below the limit of the servers.
-  private static final int SPANS_MAX = 4000;
+  /// With the longest names and texts, a report stays below the 512 KiB that servers accept.
+  private static final int SPAN_BYTES_MAX = 360 << 10;
+
+  /// So many ended spans of the whole cluster come before the spans of keyspaces.
+  private static final int WHOLE_SPANS_FIRST = 1000;
 
   private static final int NAMES_MAX = 2000;
   private static final int PROBLEM_LENGTH_MAX = 1000;
@@ -27,6 +30,8 @@ final class Reporter {
 
   /// The coverage that the cluster is known to have.
   private Optional<ArchiveCoverage> reported = Optional.empty();
+
+  private boolean hasLoggedOmission;
 
   Reporter(Host host, Members members, String location) {
     this.host = host;
@@ -107,14 +112,37 @@ final class Reporter {
   }
 
   /// A span that may go on has no end, so most points leave the coverage as it is.
-  private static ArchiveCoverage coverage(Point point, List<EndedSpan> ended, Instant recent) {
-    Stream<ArchiveCoverage.Span> latest =
-        point.latestSpans().map(span -> message(span, point, span.last().time().isBefore(recent)));
-    Stream<ArchiveCoverage.Span> earlier =
-        ended.reversed().stream().map(each -> message(each.span(), point, true));
-    return ArchiveCoverage.newBuilder()
-        .addAllSpans(Stream.concat(latest, earlier).limit(SPANS_MAX).toList())
-        .build();
+  ArchiveCoverage coverage(Point point, List<EndedSpan> ended, Instant recent) {
+    List<ArchiveCoverage.Span> spans = new ArrayList<>();
+    List<ArchiveCoverage.Span> leastNeeded = new ArrayList<>();
+    for (EndedSpan each : ended.reversed()) {
+      boolean comesFirst =
+          each.span().keyspace().equals(Span.ALL) && spans.size() < WHOLE_SPANS_FIRST;
+      (comesFirst ? spans : leastNeeded).add(message(each.span(), point, true));
+    }
+    point
+        .latestSpans()
+        .forEach(span -> spans.add(message(span, point, span.last().time().isBefore(recent))));
+    spans.addAll(leastNeeded);
+    return ArchiveCoverage.newBuilder().addAllSpans(firstThatFit(spans)).build();
+  }
+
+  private List<ArchiveCoverage.Span> firstThatFit(List<ArchiveCoverage.Span> spans) {
+    int bytes = 0;
+    for (int count = 0; count < spans.size(); count++) {
+      bytes += 2 + spans.get(count).getSerializedSize(); // with its tag and length
+      if (bytes > SPAN_BYTES_MAX) {
+        if (!hasLoggedOmission) {
+          hasLoggedOmission = true;
+          host.log()
+              .accept(
+                  "the console shows only %d of %d restorable periods; 'quorate archive list' shows all"
+                      .formatted(count, spans.size()));
+        }
+        return spans.subList(0, count);
+      }
+    }
+    return spans;
   }
 
   private static ArchiveCoverage.Span message(Span span, Point point, boolean hasEnded) {

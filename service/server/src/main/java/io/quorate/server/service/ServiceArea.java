@@ -118,7 +118,7 @@ public final class ServiceArea implements MetricSource {
             server.node().coordinatorLog(),
             server.scheduler(),
             bounds);
-    this.followed = new FollowedReplicas(server.scheduler());
+    this.followed = new FollowedReplicas(server.scheduler(), () -> server.state().archives());
     keyspaces.visits().add(followed);
     this.inspection = new Inspection(coordinator);
     this.recovery = new TransactionRecovery(coordinator);

@@ -88,6 +88,7 @@ final class RandomArchives {
   private final Map<String, ArchivedTenant> tenants = new TreeMap<>();
   private final Queue<Runnable> killsOfArchivers = new ArrayDeque<>();
   private final Deque<String> log = new ArrayDeque<>();
+  private List<EtcdClient> clientsOfArchiver = List.of();
   private Duration archiverClockAhead = Duration.ZERO;
   private boolean hasFaults;
   private boolean hasTransactions = true;
@@ -261,6 +262,7 @@ final class RandomArchives {
         endpoints.stream()
             .map(each -> process.client(List.of(each), Duration.ofSeconds(10)))
             .toList();
+    clientsOfArchiver = members;
     Archiver archiver =
         new Archiver(
             new Host(
@@ -386,6 +388,9 @@ final class RandomArchives {
     RESTING.require(
         rested.equals(statusesOf(group)), "the replicas have made steps since %s", rested);
 
+    // The archiver turns to another member, although all run on and the rest mark stays.
+    clientsOfArchiver.getFirst().close();
+    world.advance(CALM);
     world.advance(Point.ageMax(OPTIONS.interval()));
     long revision =
         cluster.await(

@@ -1,6 +1,7 @@
 package io.quorate.server.service.archive;
 
 import io.quorate.kv.state.KvStore;
+import io.quorate.server.cluster.ArchiveList;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.KeyspaceDuty;
 import io.quorate.transaction.Scheduler;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /// The replicas that archivers read. An archiver does not read a keyspace that rests, so a replica
 /// that keeps nothing stays followed until its next change. Only the others are maintained.
@@ -22,6 +24,7 @@ public final class FollowedReplicas implements KeyspaceDuty {
   private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(2);
 
   private final Scheduler scheduler;
+  private final Supplier<ArchiveList> archives;
 
   /// By keyspace and archive.
   private final Map<Keyspace, Map<String, FollowedReplica>> all = new HashMap<>();
@@ -29,8 +32,9 @@ public final class FollowedReplicas implements KeyspaceDuty {
   /// Those that may keep something. While there are none, there is no timer.
   private final Set<Keyspace> maintained = new LinkedHashSet<>();
 
-  public FollowedReplicas(Scheduler scheduler) {
+  public FollowedReplicas(Scheduler scheduler, Supplier<ArchiveList> archives) {
     this.scheduler = scheduler;
+    this.archives = archives;
   }
 
   FollowedReplica follow(Keyspace keyspace, KvStore store, String archive) {
@@ -77,13 +81,25 @@ public final class FollowedReplicas implements KeyspaceDuty {
     List<Keyspace> due = List.copyOf(maintained);
     maintained.clear();
     for (Keyspace keyspace : due) {
-      Collection<FollowedReplica> replicas = all.getOrDefault(keyspace, new TreeMap<>()).values();
+      Map<String, FollowedReplica> byArchive = all.getOrDefault(keyspace, new TreeMap<>());
+      Collection<FollowedReplica> replicas = byArchive.values();
       replicas.removeIf(replica -> !replica.maintain());
+      if (replicas.size() > ArchiveList.ARCHIVES_MAX) {
+        forgetUnlisted(byArchive);
+      }
       if (replicas.isEmpty()) {
         all.remove(keyspace);
       } else if (!replicas.stream().allMatch(FollowedReplica::rests)) {
         maintainLater(keyspace);
       }
     }
+  }
+
+  /// Those that rest never expire. Age does not tell which are in use, since none of them is read.
+  private void forgetUnlisted(Map<String, FollowedReplica> byArchive) {
+    Set<String> listed = archives.get().byLocation().keySet();
+    byArchive
+        .entrySet()
+        .removeIf(each -> each.getValue().rests() && !listed.contains(each.getKey()));
   }
 }
