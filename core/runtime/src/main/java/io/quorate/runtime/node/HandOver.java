@@ -2,6 +2,7 @@ package io.quorate.runtime.node;
 
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.peer.Fitness;
 import io.quorate.runtime.peer.LeaderPlacement;
 import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.replica.Replica;
@@ -46,8 +47,10 @@ public final class HandOver {
     this.replicas = replicas;
   }
 
-  /// Begins with the groups that this node leads now.
+  /// Begins with the groups that this node leads now. A hand-over that is under way keeps its pace
+  /// and its end.
   void begin() {
+    boolean continues = isUnderWay();
     waiting.clear();
     leaderships.clear();
     for (Replica<?, ?> replica : replicas.all()) {
@@ -57,6 +60,9 @@ public final class HandOver {
       } else {
         status.leader().ifPresent(leader -> leaderships.merge(leader, 1, Integer::sum));
       }
+    }
+    if (continues) {
+      return;
     }
     int steps = (int) (PACED_MAX.toNanos() / STEP_NANOS);
     batch = Math.max(BATCH_MIN, Math.ceilDiv(waiting.size(), steps));
@@ -88,12 +94,23 @@ public final class HandOver {
         });
   }
 
+  /// Other nodes that leave lead least, but they are the last resort.
   private Optional<NodeId> successor(Replica<?, ?> replica) {
     long group = replica.group();
     List<NodeId> able =
         placement.bestFirst(group, replica.transferCandidates()).stream()
             .filter(placement::hasRoom)
             .toList();
+    List<NodeId> staying =
+        able.stream()
+            .filter(each ->
+                !placement.isLeaving(each) && placement.fitnessOf(group, each) != Fitness.STALLED)
+            .toList();
+    return choose(group, staying.isEmpty() ? able : staying);
+  }
+
+  /// @param able the best first
+  private Optional<NodeId> choose(long group, List<NodeId> able) {
     return able.stream()
         .filter(
             each -> placement.fitnessOf(group, each) == placement.fitnessOf(group, able.getFirst()))

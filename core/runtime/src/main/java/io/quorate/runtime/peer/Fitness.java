@@ -18,6 +18,11 @@ public enum Fitness {
     OfReplicas ALL_FIT = (_, _) -> FIT;
 
     Fitness of(long group, NodeId member);
+
+    /// Whether a member stops or drains, however fit it is.
+    default boolean isLeaving(NodeId member) {
+      return false;
+    }
   }
 
   public boolean isBetterThan(Fitness other) {

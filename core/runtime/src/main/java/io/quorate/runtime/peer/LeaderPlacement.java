@@ -169,6 +169,11 @@ public final class LeaderPlacement {
     return fitness.of(group, member);
   }
 
+  /// See [Fitness.OfReplicas#isLeaving].
+  public boolean isLeaving(NodeId member) {
+    return fitness.isLeaving(member);
+  }
+
   /// The last report of another node.
   private NodeHealth of(NodeId member) {
     @Nullable Report report = reports.get(member);

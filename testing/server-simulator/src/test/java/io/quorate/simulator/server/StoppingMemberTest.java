@@ -51,6 +51,32 @@ class StoppingMemberTest {
   }
 
   @Test
+  void a_hand_over_that_is_begun_again_keeps_its_pace() {
+    foundWithManyKeyspaces();
+    int before = ledGroups().size();
+    for (int i = 0; i < 9; i++) {
+      cluster.server(STOPPING.value()).core().beginHandOver();
+      cluster.world.advance(Duration.ofMillis(10));
+    }
+    assertThat(before - ledGroups().size()).isBetween(1, 8);
+  }
+
+  @Test
+  void another_stopping_member_gets_leaderships_only_as_the_last_resort() {
+    foundWithManyKeyspaces();
+    for (long member : List.of(3L, 2L)) {
+      cluster.server(member).core().beginHandOver();
+      cluster.world.advance(Duration.ofSeconds(1));
+      assertThat(ledBy(member)).isEmpty();
+    }
+    assertThat(ledBy(3)).isEmpty();
+
+    cluster.server(1).core().beginHandOver();
+    cluster.world.advance(Duration.ofSeconds(2));
+    assertThat(ledBy(1)).isEmpty();
+  }
+
+  @Test
   void a_restarted_member_gets_most_of_its_share_before_the_next_one_stops() {
     foundWithManyKeyspaces();
 

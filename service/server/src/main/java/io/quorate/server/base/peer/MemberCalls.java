@@ -44,7 +44,7 @@ public final class MemberCalls {
 
   private static final String STOP_METHOD = "member.stopping";
 
-  /// Longer than a member takes from its announcement until it closes its connections.
+  /// Longer than a member takes from its last announcement until it closes its connections.
   private static final Duration STOP_MAX = Duration.ofSeconds(6);
 
   /// Begins a streaming call at the callee.
@@ -68,7 +68,10 @@ public final class MemberCalls {
   private final Account memory;
   private final Map<String, StreamHandler> handlers = new ConcurrentHashMap<>();
   private final Set<NodeId> suspected = ConcurrentHashMap.newKeySet();
-  private final Set<NodeId> stopping = ConcurrentHashMap.newKeySet();
+
+  /// The number of announcements of each member that have not expired.
+  private final Map<NodeId, Integer> stopping = new ConcurrentHashMap<>();
+
   private final AtomicLong callNumbers = new AtomicLong();
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isTurnDue = new AtomicBoolean();
@@ -93,8 +96,10 @@ public final class MemberCalls {
     serve(
         STOP_METHOD,
         (caller, _, respond) -> {
-          stopping.add(caller);
-          scheduler.schedule(STOP_MAX, () -> stopping.remove(caller));
+          stopping.merge(caller, 1, Integer::sum);
+          scheduler.schedule(
+              STOP_MAX,
+              () -> stopping.computeIfPresent(caller, (_, count) -> count == 1 ? null : count - 1));
           respond.accept(Bytes.EMPTY);
         });
   }
@@ -189,7 +194,12 @@ public final class MemberCalls {
   /// Whether a member is stopping, or has not been heard since it failed to respond or lost a
   /// connection. Callers try it last.
   public boolean isSuspected(NodeId member) {
-    return suspected.contains(member) || stopping.contains(member);
+    return suspected.contains(member) || isStopping(member);
+  }
+
+  /// Whether a member has recently announced its stop.
+  public boolean isStopping(NodeId member) {
+    return stopping.containsKey(member);
   }
 
   /// Probes a suspected member without a call, so that the suspicion ends if it responds.

@@ -250,6 +250,11 @@ public final class ProgressMonitor implements Fitness.OfReplicas, MetricSource {
         : report.fitness();
   }
 
+  @Override
+  public boolean isLeaving(NodeId member) {
+    return server.calls().isStopping(member) || server.state().isDraining(member.value());
+  }
+
   public boolean hasImpairedReplica() {
     return own.fitness().isImpaired() || !stuckGroups.isEmpty();
   }

@@ -194,6 +194,17 @@ class MemberCallsTest implements Scheduler {
   }
 
   @Test
+  void a_stop_lasts_from_its_last_announcement() {
+    for (int i = 0; i < 2; i++) {
+      callee.announceStop(List.of(CALLER));
+      runMillis(5000);
+    }
+    assertThat(caller.isSuspected(CALLEE)).isTrue();
+    runMillis(2000);
+    assertThat(caller.isSuspected(CALLEE)).isFalse();
+  }
+
+  @Test
   void a_restarted_member_executes_new_calls_and_no_old_packet() {
     echo(HELLO);
     runMillis(1000);
