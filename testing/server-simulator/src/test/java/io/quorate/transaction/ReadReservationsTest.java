@@ -351,7 +351,7 @@ class ReadReservationsTest {
     for (int reader = 0; reader < 4; reader++) {
       readNumbers(reader, reader % 2 == 0 ? "north" : "south");
     }
-    world.advance(Duration.ofSeconds(1));
+    world.advance(Duration.ofSeconds(3));
     closing = true;
     world.advance(Duration.ofSeconds(2));
     assertThat(history.stream().filter(each -> each.name().equals("read")).count())
