@@ -793,6 +793,7 @@ class SnapshotsTest {
   @Test
   void the_log_is_not_deleted_before_its_successor_is_durable() throws IOException {
     TestNode node = behind().recordsPerSegment(1).slow();
+    node.node().connected(THREE);
     node.receive(TWO, new InstallSnapshot(4, TWO, 3));
     Source source = new Source(4, 3, "a", "b", "c");
     Bytes whole = source.store.blocks(source.snapshot, 0, 1 << 20);

@@ -162,7 +162,9 @@ class LastCopyTest {
     world.machines().stream()
         .filter(each -> !List.of(leader, second, third).contains(each))
         .forEach(Machine::kill);
-    assertThat(replica(leader).isReadable()).isTrue();
+    assertThat(List.of(leader, third)).anyMatch(each -> replica(each).isReadable());
+    await(() -> replica(leader).isReadable());
+    assertThat(health(leader).lostKeys()).isEmpty();
   }
 
   @Test
