@@ -139,6 +139,7 @@ public final class LogReads {
   /// A record that is still in the log could not be read.
   public void damageFound() {
     hasNewDamage = true;
+    context.delays().failedLogReads().increment();
   }
 
   /// Whether damage was found since the last call.

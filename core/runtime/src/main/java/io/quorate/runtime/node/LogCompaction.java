@@ -43,6 +43,9 @@ final class LogCompaction {
   /// By this factor a group may need more segments while a member is behind.
   private static final int WHILE_BEHIND = 4;
 
+  /// How often a log that is kept for a member is checked, if no segment begins.
+  private static final long RECHECK_NANOS = Duration.ofMinutes(1).toNanos();
+
   /// How often groups are asked for snapshots while the disk is full. An attempt that finds no room
   /// may make some for the next one.
   private static final Duration RELIEF_AGAIN = Duration.ofMinutes(1);
@@ -79,8 +82,8 @@ final class LogCompaction {
 
   private final Set<NodeId> connected = new HashSet<>();
 
-  /// The members that were away when the present segment began. They may still be catching up.
-  private Set<NodeId> awayAtLastSegment = Set.of();
+  /// The members that were away at the last check. They may still be catching up.
+  private Set<NodeId> awayAtLastCheck = Set.of();
 
   /// Whether a log is being read for its copy, or copies are on their way to the disk.
   private boolean areCopiesUnderWay;
@@ -90,6 +93,8 @@ final class LogCompaction {
 
   /// The log's segment when its length was last checked.
   private long segmentSeen;
+
+  private long recheckAt = Long.MAX_VALUE;
 
   /// When to ask the groups for snapshots next, if the disk is full.
   private long relieveAt;
@@ -141,7 +146,8 @@ final class LogCompaction {
       relieveAt = now + RELIEF_AGAIN.toNanos();
       relieve();
     }
-    if (port.segment() != segmentSeen) {
+    if (port.segment() != segmentSeen || now >= recheckAt) {
+      recheckAt = Long.MAX_VALUE;
       segmentSeen = port.segment();
       limitSegments(segmentSeen);
     }
@@ -192,6 +198,9 @@ final class LogCompaction {
         boolean isNeeded =
             replica.isBeingFetched()
                 || (hasSpace && hasMemberBehind(replica, segment - segmentsMax + 1));
+        if (isNeeded) {
+          recheckAt = context.now() + RECHECK_NANOS;
+        }
         long kept = isNeeded ? WHILE_BEHIND * (long) segmentsMax : segmentsMax;
         replica.retention().dropCoveredBefore(segment - kept + 1);
         long max = Math.max(limit, kept);
@@ -202,7 +211,7 @@ final class LogCompaction {
         }
       }
     }
-    awayAtLastSegment =
+    awayAtLastCheck =
         knownPeers.members().stream().filter(this::isAway).collect(Collectors.toSet());
     boolean hasOtherRecords = !registers.isEmpty() || !recovery.coordinator().isEmpty();
     if (hasOtherRecords && segment - droppedBefore >= segmentsMax) {
@@ -223,7 +232,7 @@ final class LogCompaction {
     return replica.members().stream()
         .anyMatch(member ->
             isAway(member)
-                || awayAtLastSegment.contains(member)
+                || awayAtLastCheck.contains(member)
                 || replica.retention().isBehind(member, segment));
   }
 

@@ -105,6 +105,15 @@ class LogCatchUpTest {
   }
 
   @Test
+  void an_idle_cluster_gives_up_the_kept_segments() {
+    leave();
+    fillSegments(SEGMENTS_WHILE_BEHIND - 1, 1);
+    comeBack();
+    pass(130);
+    assertThat(log(third).segment() - log(third).firstSegment()).isLessThanOrEqualTo(SEGMENTS + 1);
+  }
+
+  @Test
   void former_followers_have_kept_the_entries() {
     leave();
     transferAllTo(leader);

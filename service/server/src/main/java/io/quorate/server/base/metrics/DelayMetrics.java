@@ -22,6 +22,10 @@ public final class DelayMetrics implements MetricSource {
         loop.busyTime().toNanos() / 1e9,
         "Time in which the thread of all groups worked instead of waiting. At a rate near 1, it limits this member.");
     text.counter(
+        "quorate_log_damaged_reads_total",
+        delays.failedLogReads().sum(),
+        "Reads of old log entries that found damage. A snapshot replaces the entries; check the disk.");
+    text.counter(
         "etcd_server_heartbeat_send_failures_total",
         delays.lateHeartbeats().sum(),
         "Heartbeats of active groups that this leader sent more than one interval late.");

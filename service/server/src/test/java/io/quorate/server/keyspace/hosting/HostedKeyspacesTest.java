@@ -35,6 +35,7 @@ import io.quorate.transaction.Scheduler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -255,7 +256,7 @@ class HostedKeyspacesTest {
       String missing;
       do {
         LockSupport.parkNanos(1_000_000);
-        missing = readiness.missingData().orElse("");
+        missing = missingData(node).orElse("");
       } while (missing.contains("(group "));
       assertThat(missing).contains("lack a replica (1)");
     }
@@ -272,7 +273,7 @@ class HostedKeyspacesTest {
       state.apply(1, new MemberCommand.FoundCluster(List.of(self)).encode());
       state.apply(2, new MemberCommand.Publish(self.id(), "a", List.of()).encode());
       node.start();
-      while (readiness.missingData().isPresent()) {
+      while (missingData(node).isPresent()) {
         Thread.sleep(1);
       }
       state.apply(
@@ -358,5 +359,16 @@ class HostedKeyspacesTest {
             (_, reply) -> reply.accept(List.of()));
     readiness = new Readiness(keyspaces, state, cluster, node::now);
     return keyspaces;
+  }
+
+  /// As a server asks, which also runs the periodic work. Ends a test that has timed out.
+  private Optional<String> missingData(LiveNode node) {
+    assertThat(Thread.currentThread().isInterrupted()).isFalse();
+    return node.handle()
+        .loop()
+        .call(() -> {
+          readiness.reconcile();
+          return readiness.missingData();
+        });
   }
 }
