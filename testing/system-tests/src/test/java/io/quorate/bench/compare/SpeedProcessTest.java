@@ -41,7 +41,7 @@ class SpeedProcessTest {
           + " --warm-up=24000 --cpu-limit=1.25";
 
   private static final String RESTART =
-      "bench tenants --json --workload=restart --tenants=300 --rounds=1 --seconds=20 --warm-up=12000";
+      "bench tenants --json --workload=restart --tenants=300 --rounds=1 --seconds=30 --warm-up=27000";
 
   /// The highest p99 during a rolling restart, as a multiple of etcd's.
   private static final double RESTART_P99_LIMIT = 5;
