@@ -167,7 +167,7 @@ class EtcdctlOutputTest {
             .replaceAll("127.0.0.1:\\d+", "ADDRESS")
             .replaceAll("\\b[0-9a-f]{12,16}\\b", "ID")
             .replaceAll("\\d{12,}", "ID")
-            .replaceAll("[\\d.]+m?s\\b", "TIME");
+            .replaceAll("[\\d.]+[m\u00b5n]?s\\b", "TIME");
     String separator = general.startsWith("{") || general.startsWith("[{") ? "[{}\\[\\],]+" : "\n";
     return new ArrayList<>(List.of(general.strip().split(separator, -1)));
   }

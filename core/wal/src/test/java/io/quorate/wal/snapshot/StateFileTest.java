@@ -235,6 +235,7 @@ class StateFileTest {
         buffers.clear();
       }
     }
+    assertThat(disk.count(Kind.WRITE)).isGreaterThan(4);
     assertThat(buffers).hasSize(1);
   }
 
