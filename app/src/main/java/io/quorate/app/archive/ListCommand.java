@@ -5,7 +5,7 @@ import io.quorate.archive.format.Point;
 import io.quorate.archive.format.Span;
 import io.quorate.archive.read.Catalog;
 import io.quorate.archive.read.Coverage;
-import io.quorate.cli.DurationText;
+import io.quorate.bytes.DurationText;
 import io.quorate.cli.Table;
 import java.io.IOException;
 import java.io.PrintWriter;

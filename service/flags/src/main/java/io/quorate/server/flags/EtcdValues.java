@@ -1,5 +1,6 @@
 package io.quorate.server.flags;
 
+import io.quorate.bytes.DurationText;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -55,7 +56,7 @@ final class EtcdValues {
         default -> level;
       };
     } else if (flag.type() instanceof FlagType.DurationValue && flag.group() != FlagGroup.OWN) {
-      return GoDuration.parse(value).filter(Duration::isNegative).isPresent() ? "0s" : value;
+      return DurationText.tryParse(value).filter(Duration::isNegative).isPresent() ? "0s" : value;
     }
     return flag.type() instanceof FlagType.IntegerValue ? plainNumber(value) : value;
   }
@@ -67,7 +68,7 @@ final class EtcdValues {
       case MAX_CONCURRENT_STREAMS, SELF_SIGNED_CERT_VALIDITY ->
           GoNumber.parse(value).filter(BigInteger.ZERO::equals).isPresent();
       case WATCH_PROGRESS_NOTIFY_INTERVAL ->
-          GoDuration.parse(value).filter(Duration::isZero).isPresent();
+          DurationText.tryParse(value).filter(Duration::isZero).isPresent();
       default -> false;
     };
   }

@@ -1,6 +1,7 @@
 package io.quorate.server.flags;
 
 import io.quorate.bytes.ControlCharacters;
+import io.quorate.bytes.DurationText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -276,7 +277,7 @@ public final class FlagParser {
     EtcdFlag retention = EtcdFlag.AUTO_COMPACTION_RETENTION;
     if (text(EtcdFlag.AUTO_COMPACTION_MODE).equals("revision")
         && !text(retention).equals("0")
-        && GoDuration.parse(text(retention)).isPresent()) {
+        && DurationText.tryParse(text(retention)).isPresent()) {
       warnings.add(
           "%s is a period, but the mode is revision, so all history is kept: use a number of revisions, or the mode periodic"
               .formatted(sources.get(retention)));

@@ -1,7 +1,7 @@
 package io.quorate.cli.activity;
 
+import io.quorate.bytes.DurationText;
 import io.quorate.cli.ClusterCommand;
-import io.quorate.cli.DurationText;
 import io.quorate.cli.StandardStream;
 import io.quorate.cli.TerminalScreen;
 import java.io.PrintWriter;

@@ -1,8 +1,8 @@
 package io.quorate.cli.keyspace;
 
+import io.quorate.bytes.DurationText;
 import io.quorate.cli.ClusterCommand;
 import io.quorate.cli.CommandGroup;
-import io.quorate.cli.DurationText;
 import io.quorate.client.PlacementOptions;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -3,6 +3,7 @@ package io.quorate.cli.keyspace;
 import io.quorate.api.keyspace.KeyspaceInfo;
 import io.quorate.api.keyspace.Retention;
 import io.quorate.api.keyspace.UpdateKeyspaceRequest;
+import io.quorate.bytes.SizeText;
 import io.quorate.client.KeyspaceOptions;
 import java.math.BigInteger;
 import java.util.Locale;
@@ -64,9 +65,15 @@ public enum Setting {
   }
 
   OptionSpec option() {
-    return OptionSpec.builder(flag())
+    return OptionSpec.builder(
+            this == QUOTA_BYTES ? new String[] {"--quota", flag()} : new String[] {flag()})
         .type(String.class)
-        .paramLabel(syntax == Syntax.RETENTION ? "HISTORY" : "N")
+        .paramLabel(
+            switch (syntax) {
+              case QUOTA, SIZE -> "SIZE";
+              case COUNT, REPLICAS -> "N";
+              case RETENTION -> "HISTORY";
+            })
         .description(help)
         .build();
   }
@@ -76,8 +83,8 @@ public enum Setting {
   /// @throws IllegalArgumentException if the text is invalid
   private Object parse(String text) {
     return switch (syntax) {
-      case QUOTA -> text.equals("-1") ? -1L : SettingText.parseSize(text);
-      case SIZE -> SettingText.parseSize(text);
+      case QUOTA -> text.equals("-1") ? -1L : SizeText.parse(text);
+      case SIZE -> SizeText.parse(text);
       case COUNT -> SettingText.parseCount(text);
       case REPLICAS -> SettingText.parseReplicas(text);
       case RETENTION -> SettingText.parseRetention(text);

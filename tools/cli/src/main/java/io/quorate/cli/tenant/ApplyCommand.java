@@ -1,7 +1,7 @@
 package io.quorate.cli.tenant;
 
+import io.quorate.bytes.DurationText;
 import io.quorate.cli.ClusterCommand;
-import io.quorate.cli.DurationText;
 import io.quorate.cli.TextFile;
 import io.quorate.cli.Waiting;
 import io.quorate.client.EtcdClient;

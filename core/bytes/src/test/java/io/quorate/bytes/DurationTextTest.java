@@ -1,4 +1,4 @@
-package io.quorate.cli;
+package io.quorate.bytes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -16,10 +16,10 @@ class DurationTextTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "10", "-1s", "1d", "9999999999h"})
+  @ValueSource(strings = {"", "10", "-1s", "9999999999h"})
   void an_error_shows_the_syntax(String text) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> DurationText.parse(text))
-        .withMessage("not a duration such as 300ms, 10s or 1h30m");
+        .withMessage("not a duration such as 300ms, 10s, 1h30m or 7d");
   }
 }
