@@ -4,9 +4,11 @@ import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -107,6 +109,11 @@ public abstract class ClusterCommand extends Subcommand {
   /// As [#connect()], for some of the members.
   protected EtcdClient connect(List<Endpoint> members) {
     return EtcdClient.of(members, timeout());
+  }
+
+  /// See [ConnectionFlags#certsDir()].
+  protected final Optional<Path> certsDir() {
+    return connection.certsDir();
   }
 
   /// How long a request may take.
