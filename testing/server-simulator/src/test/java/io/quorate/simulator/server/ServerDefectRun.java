@@ -33,6 +33,9 @@ public final class ServerDefectRun implements DefectSimulation {
 
   private static final String MOVED_LEASE = "moved-lease";
 
+  /// The same for [RandomSuspensions].
+  private static final String SUSPENSIONS = "suspensions";
+
   /// The same for [FloodedKeyspace].
   private static final String FLOOD = "flood";
 
@@ -126,6 +129,9 @@ public final class ServerDefectRun implements DefectSimulation {
     }
     if (name.equals(MOVED_LEASE)) {
       return seed -> brokenRule(() -> LastingCallsTest.moveLease(seed, engine));
+    }
+    if (name.equals(SUSPENSIONS)) {
+      return seed -> brokenRule(() -> RandomSuspensions.simulate(seed, engine));
     }
     if (name.equals(MOVES)) {
       return seed -> brokenRule(PlacementUnderFaultsTest.shortScenario(engine, seed));

@@ -588,6 +588,7 @@ public final class HostedKeyspaces implements Keyspaces {
         entry.withDefaults(defaults),
         memory,
         visits,
+        this::refresh,
         scheduler::execute);
   }
 
