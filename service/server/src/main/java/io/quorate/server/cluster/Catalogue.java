@@ -278,4 +278,10 @@ public final class Catalogue {
   public String toString() {
     return entries.toString();
   }
+
+  /// See [TaggedSettings#isSuspended]. False for an unknown name.
+  public boolean isSuspended(String name) {
+    KeyspaceEntry entry = isPermanent(name) ? null : byName().get(name);
+    return entry != null && entry.settings().isSuspended();
+  }
 }

@@ -171,7 +171,8 @@ public final class ServiceArea implements MetricSource {
     SessionIds sessionIds = keyspaces.sessionIds();
     Keyspaces served = calls.routes().serving(new AddressedKeyspaces(keyspaces, options));
     KeyspaceSelector selector = new KeyspaceSelector(served, sessionIds, keyspaces.header());
-    AccessGuard access = new AccessGuard(calls.users(), served, commands, workers.answers());
+    AccessGuard access =
+        new AccessGuard(calls.users(), calls.tenantRules(), served, commands, workers.answers());
     EtcdServices etcd =
         EtcdServices.of(
             keyspaces,
@@ -199,11 +200,13 @@ public final class ServiceArea implements MetricSource {
     NodeEventService observations = new NodeEventService(events, workers.answers());
     methods.add(observations.method());
 
-    Identities identities = new Identities(calls.users()::latest, logins);
+    Identities identities =
+        new Identities(calls.users()::latest, server.state()::catalogue, logins);
     ForwardingParts forwarding = calls.forwarding(served, identities, workers);
     Forwarder forwarder = new Forwarder(forwarding);
     CallSteps steps =
-        CallSteps.of(calls, forwarder, access, alarms, members.membership()::isLearner);
+        CallSteps.of(
+            calls, forwarder, access, alarms, members.membership()::isLearner, workers.answers());
     access.useForRemoteLeases(new RemoteLeaseCheck(steps.internal()));
     KeyspaceProbe probe =
         new KeyspaceProbe(KeyspaceProbe.method(selector, alarms), identities, steps.internal());
@@ -266,7 +269,9 @@ public final class ServiceArea implements MetricSource {
     methods.addAll(
         new RestoreService(keyspaces, participants, state, members.health(), members.poll())
             .methods());
-    methods.addAll(new KeyspaceService(keyspaces, participants, state, members.poll()).methods());
+    methods.addAll(
+        new KeyspaceService(keyspaces, calls.users(), participants, state, members.poll())
+            .methods());
     methods.addAll(
         new PlacementService(keyspaces, state, members.health(), workers.monitoring()).methods());
     methods.addAll(new FindingService(members.health(), workers.monitoring()).methods());

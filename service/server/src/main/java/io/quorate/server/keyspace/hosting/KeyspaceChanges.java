@@ -35,6 +35,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Creates, updates, drops and lists keyspaces: submits changes of the cluster's catalogue, which
@@ -204,18 +205,19 @@ public final class KeyspaceChanges {
   /// [#placementSupport].
   public void update(
       String name, TaggedSettings settings, Consumer<Outcome<KeyspaceAnswer>> reply) {
-    changeExisting(name, group -> new KeyspaceCommand.Update(group, settings), reply);
+    changeExisting(name, _ -> true, group -> new KeyspaceCommand.Update(group, settings), reply);
   }
 
   private void changeExisting(
       String name,
+      LongPredicate isMeant,
       LongFunction<KeyspaceCommand> commandForGroup,
       Consumer<Outcome<KeyspaceAnswer>> reply) {
     keyspaces.refresh(outcome -> {
       KeyspaceEntry entry = state.catalogue().byName().get(name);
       if (!(outcome instanceof Outcome.Done(_, var index))) {
         reply.accept(new Outcome.Refused<>(Reason.NO_LEADER));
-      } else if (entry == null) {
+      } else if (entry == null || !isMeant.test(entry.group())) {
         reply.accept(new Outcome.Done<>(KeyspaceAnswer.Refusal.NOT_FOUND, index));
       } else {
         change(commandForGroup.apply(entry.group()), reply);
@@ -314,8 +316,9 @@ public final class KeyspaceChanges {
 
   /// Drops a keyspace without asking its group, which may have no majority. Transactions that are
   /// prepared there end in their other keyspaces alone.
-  public void forceDrop(String name, Consumer<Outcome<KeyspaceAnswer>> reply) {
-    changeExisting(name, group -> dropCommand(name, group), reply);
+  public void forceDrop(
+      String name, LongPredicate isMeant, Consumer<Outcome<KeyspaceAnswer>> reply) {
+    changeExisting(name, isMeant, group -> dropCommand(name, group), reply);
   }
 
   private KeyspaceCommand dropCommand(String name, long group) {

@@ -29,6 +29,7 @@ import io.quorate.server.call.Repeat;
 import io.quorate.server.call.UnaryCall;
 import io.quorate.server.call.audit.AdministrationFields;
 import io.quorate.server.call.auth.Access.General;
+import io.quorate.server.call.auth.AuthStore;
 import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceAnswer;
@@ -42,17 +43,24 @@ import io.quorate.transaction.Participants;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /// Quorate's `Keyspaces` service, which creates, updates, lists and drops keyspaces.
 public final class KeyspaceService {
   private final HostedKeyspaces keyspaces;
+  private final AuthStore users;
   private final ClusterState state;
   private final Participants participants;
   private final MemberPoll poll;
 
   public KeyspaceService(
-      HostedKeyspaces keyspaces, Participants participants, ClusterState state, MemberPoll poll) {
+      HostedKeyspaces keyspaces,
+      AuthStore users,
+      Participants participants,
+      ClusterState state,
+      MemberPoll poll) {
     this.keyspaces = keyspaces;
+    this.users = users;
     this.state = state;
     this.participants = participants;
     this.poll = poll;
@@ -162,7 +170,11 @@ public final class KeyspaceService {
                               UpdateKeyspaceResponse.newBuilder()
                                   .setKeyspace(infos.getFirst())
                                   .build())));
-      checks.ifAllowed(reply, () -> keyspaces.changes().update(name, settings, answered));
+      Consumer<Outcome<KeyspaceAnswer>> enforced =
+          settings.isSuspended()
+              ? outcome -> users.whenEnforced(() -> answered.accept(outcome))
+              : answered;
+      checks.ifAllowed(reply, () -> keyspaces.changes().update(name, settings, enforced));
     }
   }
 
@@ -193,15 +205,16 @@ public final class KeyspaceService {
     } else {
       Consumer<Outcome<KeyspaceAnswer>> answered =
           changed(name, reply, _ -> reply.answer(DropKeyspaceResponse.getDefaultInstance()));
+      LongPredicate isMeant = group -> message.getGroup() == 0 || message.getGroup() == group;
       if (message.getForce()) {
-        keyspaces.changes().forceDrop(name, answered);
+        keyspaces.changes().forceDrop(name, isMeant, answered);
         return;
       }
       keyspaces
           .changes()
           .drop(
               name,
-              participants::find,
+              named -> participants.find(named).filter(found -> isMeant.test(found.id().value())),
               drop -> {
                 switch (drop) {
                   case KeyspaceChanges.Drop.Answered(var outcome) -> answered.accept(outcome);
