@@ -121,6 +121,13 @@ public final class KeyspaceAdmin {
     return listInfos().stream().map(KeyspaceDetails::of).toList();
   }
 
+  /// The keyspace of requests that name none: that of the bound user or of the address, or else
+  /// `default`. [Transactions] need this name.
+  public String implicitKeyspace() {
+    // A confined client gets only its own keyspace, and any other client gets `default` first.
+    return listInfos().get(0).getName();
+  }
+
   /// As [#list], with every setting in the result.
   @API(status = API.Status.INTERNAL)
   public List<KeyspaceInfo> listInfos() {

@@ -12,7 +12,8 @@ public abstract class KeyspaceRequestCommand extends RequestCommand {
   @Option(
       names = "--keyspace",
       paramLabel = "NAME",
-      description = "Keyspace of the request (default: that of the address, usually default).")
+      description =
+          "Keyspace of the request (default: that of the user or the address, usually default).")
   private @Nullable String keyspace;
 
   protected KeyspaceRequestCommand() {}

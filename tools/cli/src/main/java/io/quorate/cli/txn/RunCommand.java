@@ -4,6 +4,8 @@ import io.quorate.bytes.TextEncoding;
 import io.quorate.cli.ClusterCommand;
 import io.quorate.cli.TextFile;
 import io.quorate.client.Endpoint;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
 import io.quorate.client.Outcome;
 import io.quorate.client.Transactions;
 import java.io.IOException;
@@ -40,7 +42,7 @@ import picocli.CommandLine.Parameters;
           + " transaction conflicts with others, it is retried until the timeout.",
       "",
       "Before the first 'in', the form KEYSPACE/KEY names a key with its keyspace, and a key"
-          + " without '/' belongs to the keyspace 'default'.",
+          + " without '/' belongs to the keyspace of the user or the address, usually 'default'.",
       ""
     },
     footer = {
@@ -93,6 +95,13 @@ final class RunCommand extends ClusterCommand {
     Duration limit = timeoutUnless("--timeout", timeoutSeconds);
     TransactionScript script = parsed();
     List<Endpoint> members = parsedEndpoints();
+    if (!script.namesAllKeyspaces()) {
+      try (EtcdClient client = EtcdClient.of(members, limit)) {
+        script = script.orIn(client.keyspaceAdmin().implicitKeyspace());
+      } catch (EtcdException e) {
+        return show(new Outcome.Failed<>(e.failure()));
+      }
+    }
     try (Transactions transactions = Transactions.of(members, limit)) {
       return show(transactions.run(script::run));
     } catch (IllegalArgumentException e) {

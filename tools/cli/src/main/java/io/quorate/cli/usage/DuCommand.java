@@ -55,7 +55,8 @@ public final class DuCommand extends ClusterCommand {
   @Option(
       names = "--keyspace",
       paramLabel = "NAME",
-      description = "Keyspace to measure (default: that of the address, usually default).")
+      description =
+          "Keyspace to measure (default: that of the user or the address, usually default).")
   private @Nullable String keyspace;
 
   @Option(

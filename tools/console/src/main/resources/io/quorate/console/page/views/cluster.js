@@ -157,7 +157,7 @@ function Stuck({ transactions, reload }) {
     { name: "owner", title: t("transaction.owner"), cell: ({ owner }) => owner },
     { name: "keyspaces", title: t("transaction.keyspaces"), cell: ({ participants }) => participants.join(", ") },
     { name: "prepared", title: t("transaction.prepared"), cell: ({ preparedIn }) => preparedIn.join(", ") || "–" },
-    { name: "state", title: t("transaction.state"), cell: ({ state }) => t(`transaction.${state}`) },
+    { name: "state", title: t("transaction.state"), cell: ({ state, decidedIn }) => t(`transaction.${state}`) + (decidedIn ? ` (${decidedIn})` : "") },
     {
       name: "resolve",
       title: t("transaction.resolve"),
