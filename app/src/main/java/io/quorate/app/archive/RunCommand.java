@@ -95,7 +95,8 @@ final class RunCommand extends ClusterCommand {
             duration("--interval", interval, INTERVAL_MIN, INTERVAL_MAX, "1s to 1h"),
             Optional.ofNullable(retention)
                 .map(text ->
-                    duration("--retention", text, RETENTION_MIN, RETENTION_MAX, "1m to 36500d")));
+                    duration("--retention", text, RETENTION_MIN, RETENTION_MAX, "1m to 36500d")),
+            archive.words());
     List<Endpoint> endpoints = parsedEndpoints();
 
     List<EtcdClient> members = endpoints.stream().map(each -> connect(List.of(each))).toList();

@@ -17,6 +17,7 @@ import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.ListBindingsRequest;
 import io.quorate.api.keyspace.ListKeyspacesRequest;
 import io.quorate.api.keyspace.PlacementRequest;
+import io.quorate.api.keyspace.RestorePlan;
 import io.quorate.api.keyspace.RestoreZnodesRequest;
 import io.quorate.api.keyspace.RestoreZnodesResponse;
 import io.quorate.api.keyspace.RevokeUserRequest;
@@ -241,6 +242,12 @@ public final class KeyspaceAdmin {
   public BeginRestoreResponse beginRestore(BeginRestoreRequest request) {
     return calls.await(
         calls.change(KeyspacesGrpc.getBeginRestoreMethod(), request, response -> response));
+  }
+
+  /// Fails as [#beginRestore] would, and changes nothing.
+  @API(status = API.Status.INTERNAL)
+  public RestorePlan checkRestore(BeginRestoreRequest request) {
+    return calls.await(calls.read(KeyspacesGrpc.getCheckRestoreMethod(), request, plan -> plan));
   }
 
   /// For `quorate keyspace restore`. The request is idempotent, so it is repeated like a read.

@@ -33,7 +33,9 @@ public final class Archiver {
   private static final Duration RETRY_PAUSE_MAX = Duration.ofSeconds(10);
 
   /// @param retention how far back restores can go; empty keeps the period of the archive
-  public record Options(Duration interval, Optional<Duration> retention) {}
+  /// @param readOptions the words of a command line with which a restore opens the archive
+  public record Options(
+      Duration interval, Optional<Duration> retention, List<String> readOptions) {}
 
   /// Is asked before each point, so that a rotated key is used without a restart.
   public interface Keys {
@@ -273,7 +275,7 @@ public final class Archiver {
       boolean isAhead =
           point.time().isAfter(host.now().plus(PointWriter.CLOCK_DIFFERENCE_MAX.multipliedBy(2)));
       String problem = points.problem();
-      reporter.report(point, points.endedSpans(), problem, isAhead);
+      reporter.report(point, points.endedSpans(), points.terms(), problem, isAhead);
       if (!problem.isEmpty()) {
         enter("stores points, but has a problem: " + problem);
         return;

@@ -64,6 +64,11 @@ final class RetentionPeriod {
     return present;
   }
 
+  /// The period after an announced shortening.
+  Duration wanted() {
+    return wanted;
+  }
+
   /// Carries out an announced shortening when its time has come.
   void advance(Point newest, boolean isStoreFull) {
     if (!present.equals(wanted)

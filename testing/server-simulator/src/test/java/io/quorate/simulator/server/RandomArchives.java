@@ -68,7 +68,7 @@ final class RandomArchives {
   private static final Duration RETENTION = Duration.ofMinutes(1);
   private static final Duration LONG_RETENTION = Duration.ofDays(90);
   private static final Archiver.Options OPTIONS =
-      new Archiver.Options(Duration.ofSeconds(1), Optional.of(RETENTION));
+      new Archiver.Options(Duration.ofSeconds(1), Optional.of(RETENTION), List.of());
   private static final Duration CALM = Duration.ofSeconds(12);
   private static final Duration SOON = Duration.ofSeconds(40);
   private static final int FAULTS = 16;
@@ -278,7 +278,7 @@ final class RandomArchives {
               }
               return Cipher.NONE;
             },
-            new Archiver.Options(OPTIONS.interval(), retention));
+            new Archiver.Options(OPTIONS.interval(), retention, List.of()));
     killsOfArchivers.add(() -> {
       connection.close();
       members.forEach(EtcdClient::close);

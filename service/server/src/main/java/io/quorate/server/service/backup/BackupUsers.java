@@ -21,10 +21,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /// Converts users and roles between the cluster's state and backups. In a backup, permissions
 /// belong to no keyspace. So it has those for its own keyspace only.
@@ -163,6 +165,15 @@ public final class BackupUsers {
           ? binding.dropped()
           : new KeyspaceBinding(entry.name(), entry.group());
     });
+  }
+
+  /// The names of the keyspaces that had bound users.
+  static Set<String> boundKeyspaces(List<io.quorate.api.auth.User> users) {
+    return users.stream()
+        .flatMap(user -> binding(user).stream())
+        .filter(binding -> !binding.isDropped())
+        .map(KeyspaceBinding::keyspace)
+        .collect(Collectors.toSet());
   }
 
   private static UnknownFieldSet bindingField(User user) {

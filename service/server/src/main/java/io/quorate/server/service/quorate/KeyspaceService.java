@@ -111,7 +111,7 @@ public final class KeyspaceService {
 
   private void create(CreateKeyspaceRequest message, Reply<CreateKeyspaceResponse> reply) {
     String name = message.getName();
-    Optional<EngineName> chosen = chosen(message.getEngine());
+    Optional<EngineName> chosen = chosen(message.getEngine(), keyspaces.defaults());
     if (!KeyspaceEntry.isName(name)) {
       reply.fail(badName(name));
     } else if (chosen.isEmpty()) {
@@ -178,9 +178,10 @@ public final class KeyspaceService {
     }
   }
 
-  private Optional<EngineName> chosen(io.quorate.api.keyspace.Engine message) {
+  static Optional<EngineName> chosen(
+      io.quorate.api.keyspace.Engine message, KeyspaceEntry.Defaults defaults) {
     return switch (message) {
-      case UNSPECIFIED -> Optional.of(keyspaces.defaults().engine());
+      case UNSPECIFIED -> Optional.of(defaults.engine());
       case RAFT -> Optional.of(EngineName.RAFT);
       case MULTI_PAXOS -> Optional.of(EngineName.MULTI_PAXOS);
       case UNRECOGNIZED -> Optional.empty();
@@ -297,6 +298,10 @@ public final class KeyspaceService {
       case FOUNDERS_CHANGED, MEMBER_GONE, PLACEMENT_CHANGED ->
           Status.UNAVAILABLE.withDescription(
               "quorate: the members changed in the meantime, and nothing was done; try again");
+      case TENANT_CHANGED ->
+          Status.ABORTED.withDescription(
+              "quorate: the tenant of keyspace '%s' changed in the meantime, and nothing was done; try again"
+                  .formatted(name));
       case TOO_MANY ->
           Status.RESOURCE_EXHAUSTED.withDescription(
               "quorate: the maximum number of keyspaces is reached; drop one first");
