@@ -192,6 +192,10 @@
 # instead of default.
 #listen-keyspace-urls: ''
 
+# The folder of 'quorate cert init', or this member's folder in it. Enables mTLS on both ports and
+# --initial-auth. Addresses default to https at this server's host in --initial-cluster.
+#certs-dir: ''
+
 # A new cluster enables authentication before it is ready. The user root has no password, and logs
 # in with a client certificate.
 #initial-auth: false
@@ -321,7 +325,8 @@
 #  # Private key of --cert-file, in PEM format.
 #  key-file: ''
 
-#  # Requires a certificate from every client. --trusted-ca-file has the same effect.
+#  # The common name of a client's certificate is its user. Needs --trusted-ca-file, which makes
+#  # certificates mandatory.
 #  client-cert-auth: false
 
 #  # Allowed host names in client certificates.

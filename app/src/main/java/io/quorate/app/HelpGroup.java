@@ -40,7 +40,7 @@ enum HelpGroup {
       "rejoin",
       "repair",
       "recover-quorum"),
-  ACCESS("Authentication and RBAC", "user", "role", "auth"),
+  ACCESS("Authentication and RBAC", "cert", "user", "role", "auth"),
   TESTING("Testing and benchmarks", "bench", "verify", "simulate", "check"),
   OTHER("Other commands", "version", "help", "completion", "gateway", "kubernetes", "aot-cache");
 

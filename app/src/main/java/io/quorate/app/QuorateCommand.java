@@ -16,6 +16,7 @@ import io.quorate.cli.LineWriter;
 import io.quorate.cli.OutputFailedException;
 import io.quorate.cli.Program;
 import io.quorate.cli.activity.TopCommand;
+import io.quorate.cli.cert.CertCommand;
 import io.quorate.cli.keys.CompactCommand;
 import io.quorate.cli.keys.DeleteCommand;
 import io.quorate.cli.keys.GetCommand;
@@ -107,6 +108,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       MoveLeaderCommand.class,
       AlarmCommand.class,
       DefragCommand.class,
+      CertCommand.class,
       UserCommand.class,
       RoleCommand.class,
       AuthCommand.class,

@@ -171,7 +171,7 @@ public final class EtcdServer implements AutoCloseable {
             accounts,
             StoreOptions.ofProcess(),
             logWriters);
-    ServerMachine machine = new ServerMachine(options, handle, files, tls.all());
+    ServerMachine machine = new ServerMachine(options, handle, files, tls);
     core.members().watch(machine);
     this.inquiry =
         new MemberInquiry(

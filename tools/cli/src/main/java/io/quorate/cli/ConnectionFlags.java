@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.quorate.client.Credentials;
 import io.quorate.client.Endpoint;
+import io.quorate.net.tls.CertsLayout;
 import io.quorate.net.tls.TlsFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -98,7 +99,12 @@ public final class ConnectionFlags {
 
   /// The folder that `--certs-dir` or its variable names.
   public Optional<Path> certsDir() {
-    return Optional.ofNullable(certsDir).or(() -> file("QUORATE_CERTS_DIR"));
+    return Optional.ofNullable(certsDir).or(() -> file(CertsLayout.VARIABLE));
+  }
+
+  /// The same for a command with its own option.
+  public static Optional<Path> certsDirFrom(@Nullable Path option) {
+    return Optional.ofNullable(option).or(new ConnectionFlags()::certsDir);
   }
 
   /// The endpoints with the settings of these flags.

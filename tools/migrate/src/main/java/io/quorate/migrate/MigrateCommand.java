@@ -1,6 +1,7 @@
 package io.quorate.migrate;
 
 import io.quorate.cli.Advice;
+import io.quorate.cli.ConnectionFlags;
 import io.quorate.cli.Subcommand;
 import io.quorate.cli.TimeoutFlag;
 import io.quorate.client.Endpoint;
@@ -12,9 +13,11 @@ import io.quorate.migrate.zookeeper.Ensemble;
 import io.quorate.migrate.zookeeper.TreeMigration;
 import io.quorate.net.tls.TlsFileException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -69,6 +72,13 @@ public final class MigrateCommand extends Subcommand {
 
   @ArgGroup(exclusive = false, heading = "%nZooKeeper, instead of source and target:%n")
   private @Nullable ZooKeeperFlags zooKeeper;
+
+  @Option(
+      names = {"--certs-dir", "--to-certs-dir"},
+      paramLabel = "DIR",
+      description =
+          "Connect to the target with the certificates of 'quorate cert' (default for --to: $QUORATE_CERTS_DIR).")
+  private @Nullable Path certsDir;
 
   @Option(names = "--until-equal", description = "End as soon as both sides are equal.")
   private boolean untilEqual;
@@ -127,8 +137,8 @@ public final class MigrateCommand extends Subcommand {
     if (sameRevisions && withoutHistory) {
       throw usageError("--same-revisions cannot be combined with --no-history");
     }
-    List<Endpoint> from = endpoints("--from", source);
-    List<Endpoint> to = endpoints("--to", target);
+    List<Endpoint> from = endpoints("--from", source, Optional.empty());
+    List<Endpoint> to = endpoints("--to", target, ConnectionFlags.certsDirFrom(certsDir));
     checkDifferent("--from", from, "--to", to);
     try (EtcdClient old = EtcdClient.of(from, timeout.value());
         EtcdClient copy = EtcdClient.of(to, timeout.value())) {
@@ -178,9 +188,9 @@ public final class MigrateCommand extends Subcommand {
     return one.host().equals(other.host()) && one.port() == other.port();
   }
 
-  private List<Endpoint> endpoints(String option, ClusterFlags flags) {
+  private List<Endpoint> endpoints(String option, ClusterFlags flags, Optional<Path> folder) {
     try {
-      return flags.parsed();
+      return flags.parsed(folder);
     } catch (TlsFileException | IllegalArgumentException e) {
       throw usageError("%s: %s".formatted(option, e.getMessage()));
     }
@@ -211,7 +221,7 @@ public final class MigrateCommand extends Subcommand {
           "--from-zookeeper cannot be combined with --from, --to, --no-history or --same-revisions");
     }
     Ensemble from = withTimeout(requireValid(flags::source));
-    Ensemble to = withTimeout(requireValid(flags::target));
+    Ensemble to = withTimeout(requireValid(() -> flags.target(Optional.ofNullable(certsDir))));
     TreeMigration.Options options =
         new TreeMigration.Options(requireValid(flags::authInfos), overwrite, untilEqual);
     checkDifferent("--from-zookeeper", from.servers(), "--to-zookeeper", to.servers());

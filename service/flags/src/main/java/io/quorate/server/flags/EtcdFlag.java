@@ -257,7 +257,7 @@ public enum EtcdFlag {
       SECURITY,
       bool(),
       "false",
-      "Requires a certificate from every client. --trusted-ca-file has the same effect."),
+      "The common name of a client's certificate is its user. Needs --trusted-ca-file, which makes certificates mandatory."),
   CLIENT_CERT_FILE(
       SECURITY,
       text(),
@@ -528,6 +528,13 @@ public enum EtcdFlag {
       "",
       "More addresses for clients, as KEYSPACE=URL. Requests to such an address use that keyspace"
           + " instead of default."),
+  CERTS_DIR(
+      OWN,
+      text(),
+      "",
+      "The folder of 'quorate cert init', or this member's folder in it. Enables mTLS on both ports"
+          + " and --initial-auth. Addresses default to https at this server's host in"
+          + " --initial-cluster."),
   INITIAL_AUTH(
       OWN,
       bool(),

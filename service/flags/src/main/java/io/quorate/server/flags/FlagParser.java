@@ -2,6 +2,7 @@ package io.quorate.server.flags;
 
 import io.quorate.bytes.ControlCharacters;
 import io.quorate.bytes.DurationText;
+import io.quorate.net.tls.CertsLayout;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -50,6 +51,7 @@ public final class FlagParser {
     } else {
       parser.readEnvironment(environment);
     }
+    parser.applyCertsDir(environment);
     Optional<ZooCfg> zooCfg = parser.readZooCfg();
     parser.refuseOldWithNewName();
     parser.checkSupport();
@@ -198,6 +200,15 @@ public final class FlagParser {
             accept(found.get(), environment.getOrDefault(variable, ""), variable);
           }
         });
+  }
+
+  private void applyCertsDir(Map<String, String> environment) {
+    CertsDirDefaults.of(new ServerFlags(given, Optional.empty())).forEach(given::putIfAbsent);
+    if (text(EtcdFlag.CERT_FILE).isEmpty()
+        && !environment.getOrDefault(CertsLayout.VARIABLE, "").isEmpty()) {
+      warnings.add(
+          "ignored QUORATE_CERTS_DIR, which is for clients: a server takes --certs-dir or ETCD_CERTS_DIR");
+    }
   }
 
   /// Adds the settings of a `zoo.cfg` whose flags are not given.

@@ -1,6 +1,7 @@
 package io.quorate.cli.cert;
 
 import static org.bouncycastle.asn1.x509.KeyPurposeId.id_kp_clientAuth;
+import static org.bouncycastle.asn1.x509.KeyPurposeId.id_kp_serverAuth;
 
 import io.quorate.cli.CommandFailedException;
 import io.quorate.cli.cert.Issuer.Validity;
@@ -15,12 +16,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.bouncycastle.asn1.x509.GeneralName;
 
 /// Issues the certificates in the top folder of a [CertsLayout]. Failures are
 /// [CommandFailedException]s that name the file.
 public final class CertsDir {
   static final Duration LIFETIME = Duration.ofDays(365);
+
+  /// An authority outlasts the certificates that are signed with it at first by this much.
+  static final Duration AUTHORITY_RESERVE = LIFETIME.multipliedBy(9);
 
   /// Certificates begin this much earlier, for machines whose clocks are behind.
   private static final Duration CLOCK_SKEW = Duration.ofHours(1);
@@ -38,6 +43,42 @@ public final class CertsDir {
   CertsDir(Path folder, Duration lifetime) {
     this.top = new CertsLayout(folder);
     this.lifetime = lifetime;
+  }
+
+  /// Writes both authorities, the members and root, unless the folder has any certificates.
+  void create(List<MemberHosts> members) {
+    String advice =
+        "choose a new folder, or see 'quorate cert add-member' and 'quorate cert renew'";
+    PemFiles.pairsIn(top).forEach(files -> PemFiles.requireAbsent(files, advice));
+    Validity validity = validity(CLOCK_SKEW, lifetime.plus(AUTHORITY_RESERVE));
+    PemFiles.write(top.clientAuthority(), Issuer.create("Quorate CA", validity).own());
+    PemFiles.write(top.peerAuthority(), Issuer.create("Quorate peer CA", validity).own());
+    issueMembers(members, false);
+    issueUser(CertsLayout.ROOT, Optional.empty(), false);
+  }
+
+  /// Writes the folders of members with new keys. Neither certificate of a member is a login.
+  void issueMembers(List<MemberHosts> members, boolean replace) {
+    Issuer clients = validIssuer(top.clientAuthority());
+    Issuer peers = validIssuer(top.peerAuthority());
+    if (!replace) {
+      members.stream()
+          .map(hosts -> top.member(hosts.first()))
+          .flatMap(own -> Stream.of(own.server(), own.peer()))
+          .forEach(files -> PemFiles.requireAbsent(files, REPLACE));
+    }
+    Validity validity = validity(CLOCK_SKEW, lifetime);
+    for (MemberHosts hosts : members) {
+      String name = hosts.first();
+      CertsLayout own = top.member(name);
+      PemFiles.write(own.clientAuthority().certificate(), clients.own().chain());
+      PemFiles.write(own.peerAuthority().certificate(), peers.own().chain());
+      PemFiles.write(
+          own.server(), clients.issue(name, hosts.forClients(), validity, id_kp_serverAuth));
+      PemFiles.write(
+          own.peer(),
+          peers.issue(name, hosts.forPeers(), validity, id_kp_serverAuth, id_kp_clientAuth));
+    }
   }
 
   /// Fails unless [#issueUser] has a usable authority and may write.
@@ -111,24 +152,11 @@ public final class CertsDir {
   }
 
   private static Issuer validIssuer(KeyPairFiles files) {
-    Issuer issuer = issuer(files);
+    Issuer issuer = Issuer.read(files);
     Instant end = issuer.certificate().getNotAfter().toInstant();
     if (end.isBefore(Instant.now())) {
       throw new CommandFailedException(
           "%s expired at %s: run 'quorate cert renew'".formatted(files.certificate(), end));
-    }
-    return issuer;
-  }
-
-  private static Issuer issuer(KeyPairFiles files) {
-    if (Files.notExists(files.key())) {
-      throw new CommandFailedException(
-          "cannot sign certificates without the CA key %s: use the folder that 'quorate cert init' created"
-              .formatted(files.key()));
-    }
-    Issuer issuer = new Issuer(PemFiles.read(files));
-    if (issuer.certificate().getBasicConstraints() < 0) {
-      throw new CommandFailedException(files.certificate() + " is not the certificate of a CA");
     }
     return issuer;
   }

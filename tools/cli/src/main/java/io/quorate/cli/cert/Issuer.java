@@ -1,9 +1,11 @@
 package io.quorate.cli.cert;
 
 import io.quorate.cli.CommandFailedException;
+import io.quorate.net.tls.KeyPairFiles;
 import io.quorate.net.tls.TlsFiles.KeyPair;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.file.Files;
 import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
@@ -59,6 +61,19 @@ record Issuer(KeyPair own) {
     } catch (GeneralSecurityException | IOException | OperatorCreationException e) {
       throw failure(e);
     }
+  }
+
+  static Issuer read(KeyPairFiles files) {
+    if (Files.notExists(files.key())) {
+      throw new CommandFailedException(
+          "cannot sign certificates without the CA key %s: use the folder that 'quorate cert init' created"
+              .formatted(files.key()));
+    }
+    Issuer issuer = new Issuer(PemFiles.read(files));
+    if (issuer.certificate().getBasicConstraints() < 0) {
+      throw new CommandFailedException(files.certificate() + " is not the certificate of a CA");
+    }
+    return issuer;
   }
 
   X509Certificate certificate() {

@@ -4,16 +4,19 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.quorate.bytes.system.DurableFiles;
 import io.quorate.cli.CommandFailedException;
+import io.quorate.net.tls.CertsLayout;
 import io.quorate.net.tls.KeyPairFiles;
 import io.quorate.net.tls.TlsFileException;
 import io.quorate.net.tls.TlsFiles;
 import io.quorate.net.tls.TlsFiles.KeyPair;
+import io.quorate.server.flags.Reason;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.stream.Stream;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.util.io.pem.PemObject;
 
@@ -35,6 +38,25 @@ final class PemFiles {
       return TlsFiles.keyPair(files);
     } catch (TlsFileException e) {
       throw new CommandFailedException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /// The existing certificate files of a folder, and then those of its members and users.
+  static List<Path> certificatesIn(CertsLayout top) {
+    return pairsIn(top).map(KeyPairFiles::certificate).filter(Files::exists).toList();
+  }
+
+  /// The files that a folder and its members and users may have.
+  static Stream<KeyPairFiles> pairsIn(CertsLayout top) {
+    try {
+      return Stream.of(
+              List.of(top.folder()),
+              CertsLayout.foldersIn(top.members()),
+              CertsLayout.foldersIn(top.users()))
+          .flatMap(List::stream)
+          .flatMap(folder -> new CertsLayout(folder).pairs());
+    } catch (IOException e) {
+      throw new CommandFailedException("cannot read the folder " + Reason.of(top.folder(), e));
     }
   }
 
@@ -66,7 +88,7 @@ final class PemFiles {
       DurableFiles.replace(
           file, text.toString().lines().toList(), DurableFiles.permissions(file, permissions));
     } catch (IOException e) {
-      throw new CommandFailedException("cannot write %s: %s".formatted(file, e));
+      throw new CommandFailedException("cannot write " + Reason.of(file, e));
     }
   }
 }

@@ -33,6 +33,9 @@ Object.assign(words, {
   "finding.disk_low": ["low disk space", "磁盘空间不足"],
   "finding.no_room": ["no room for a replica", "副本无处安放"],
   "finding.space_risk": ["space risk", "空间风险"],
+  "finding.unprotected": ["unprotected", "未受保护"],
+  "finding.no_login": ["no login", "无法登录"],
+  "finding.open_port": ["open port", "端口未设防"],
   "finding.zone_risk": ["zone risk", "可用区风险"],
 
   "archive.title": ["Archive {location}", "归档 {location}"],
