@@ -9,10 +9,6 @@ import io.quorate.archive.read.Catalog;
 import io.quorate.archive.read.Coverage;
 import io.quorate.archive.read.Selection;
 import io.quorate.archive.store.ArchiveException;
-/// The tenants and settings of the keyspaces of one timeline.
-///
-/// The tenant of a group never changes once it has one. So the last point of a group also tells
-/// whose data the earlier ones have, from before the first user was bound or before an upgrade.
 import io.quorate.server.service.backup.KeyspaceDescriptions;
 import io.quorate.server.service.backup.TenantCheck;
 import java.io.IOException;
@@ -24,6 +20,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+/// The tenants and settings of the keyspaces of one timeline.
+///
+/// The tenant of a group never changes once it has one. So the last point of a group also tells
+/// whose data the earlier ones have, from before the first user was bound or before an upgrade.
 @SuppressWarnings("exports") // the types are exported to the other commands
 public final class ArchivedKeyspaces {
   private final Coverage coverage;

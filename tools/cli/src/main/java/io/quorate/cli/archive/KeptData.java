@@ -10,12 +10,7 @@ import io.quorate.api.keyspace.TenantIdentity;
 import io.quorate.bytes.ControlCharacters;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.ReadLevel;
-/// What the archives of a cluster keep of a keyspace that is about to be dropped, as their
 // archivers
-/// have reported it.
-///
-/// @param archives those that have the keyspace
-/// @param sentences the same for people, one line each
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -25,6 +20,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
+/// What the archives of a cluster keep of a keyspace that is about to be dropped, as their have
+/// reported it.
+///
+/// @param archives those that have the keyspace
+/// @param sentences the same for people, one line each
 public record KeptData(List<Kept> archives, List<String> sentences) {
   /// @param lastRestorable the time of the last point so far. The command takes a later one, if the
   ///   archiver stores it before the drop

@@ -122,7 +122,8 @@ final class PathRestore {
       EtcdClient client, String keyspace, Source source, int depth, PrintWriter terminal)
       throws IOException {
     SubtreePlan plan = upload(client, keyspace, source, _ -> false, terminal).plan();
-    int levels = (int) path.chars().filter(each -> each == '/').count() + depth;
+    int levels =
+        Math.clamp(path.chars().filter(each -> each == '/').count() + depth, 1, Integer.MAX_VALUE);
     return new RestorePreview(
         true,
         keyspace,

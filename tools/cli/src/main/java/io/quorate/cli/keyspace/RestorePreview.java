@@ -8,17 +8,17 @@ import io.quorate.server.service.backup.KeyDifferences;
 import io.quorate.server.service.backup.KeyDifferences.Counts;
 import java.io.PrintWriter;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
 /// The output of `quorate keyspace restore --dry-run`.
 ///
 /// @param path null unless only a subtree of znodes is restored
 /// @param keys null if the present keys cannot be read
 /// @param source null with a path, like the target
 /// @param chosen null unless the source is an archive
-import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
-import org.jspecify.annotations.Nullable;
-
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record RestorePreview(
     boolean dryRun,

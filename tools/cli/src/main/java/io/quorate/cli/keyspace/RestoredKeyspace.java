@@ -2,7 +2,6 @@ package io.quorate.cli.keyspace;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.quorate.api.keyspace.KeyspaceInfo;
-/// The keyspace after a restore, for output.
 import io.quorate.api.keyspace.RestorePlan;
 import io.quorate.client.KeyspaceEngine;
 import java.io.PrintWriter;
@@ -13,6 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+/// The keyspace after a restore, for output.
 record RestoredKeyspace(RestorePlan plan) {
   @JsonValue
   Map<String, Object> json() {

@@ -170,7 +170,7 @@ public final class BackupUsers {
   /// The names of the keyspaces that had bound users.
   static Set<String> boundKeyspaces(List<io.quorate.api.auth.User> users) {
     return users.stream()
-        .flatMap(user -> binding(user).stream())
+        .flatMap(user -> field(BINDING_FIELD, user).flatMap(KeyspaceBinding::read).stream())
         .filter(binding -> !binding.isDropped())
         .map(KeyspaceBinding::keyspace)
         .collect(Collectors.toSet());

@@ -1,10 +1,6 @@
 package io.quorate.server.service.backup;
 
 import com.google.common.hash.Hashing;
-/// Counts by prefix how a restore would change the keys. A prefix ends with a slash.
-///
-/// The memory is bounded: hashes of keys and values go to temporary files
-/// by the hash of the key, and each file is reduced alone. A long file takes several passes.
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.tree.SubtreePlan;
@@ -25,6 +21,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
+/// Counts by prefix how a restore would change the keys. A prefix ends with a slash.
+///
+/// The memory is bounded: hashes of keys and values go to temporary files by the hash of the key,
+/// and each file is reduced alone. A long file takes several passes.
 public final class KeyDifferences implements Closeable {
   /// Stands for all prefixes after the first [#PREFIXES_MAX].
   public static final String OTHERS = "(others)";

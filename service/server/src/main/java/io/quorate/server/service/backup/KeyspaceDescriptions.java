@@ -14,7 +14,6 @@ import io.quorate.protocol.EngineName;
 import io.quorate.server.cluster.AuthState;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Quota;
-/// Gathers the tenant and the settings of a keyspace from a cluster, a backup or an archive.
 import io.quorate.server.cluster.TaggedSettings;
 import java.io.IOException;
 import java.util.Map;
@@ -22,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
+/// Gathers the tenant and the settings of a keyspace from a cluster, a backup or an archive.
 @SuppressWarnings("exports") // the commands read the same modules
 public final class KeyspaceDescriptions {
   private KeyspaceDescriptions() {}

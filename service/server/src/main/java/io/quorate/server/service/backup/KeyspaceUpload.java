@@ -29,7 +29,6 @@ import java.util.function.LongConsumer;
 /// Sends one keyspace of a backup to a running cluster: its leases, and the last version of each
 /// key. The file is read completely before anything changes. Keys, but not values, are kept in
 /// memory.
-
 @SuppressWarnings("exports") // the commands read the same modules
 public final class KeyspaceUpload {
   /// Leaves room for the revisions that follow.

@@ -5,11 +5,11 @@ import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.EtcdClient;
-/// Streams the keys with which a restore compares its backup.
 import io.quorate.client.Found;
 import io.quorate.kv.KeyValue;
 import java.util.function.Consumer;
 
+/// Streams the keys with which a restore compares its backup.
 final class PresentKeys {
   private PresentKeys() {}
 

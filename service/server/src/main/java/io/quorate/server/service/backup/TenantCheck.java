@@ -3,6 +3,8 @@ package io.quorate.server.service.backup;
 import io.quorate.api.keyspace.SavedKeyspace;
 import io.quorate.bytes.ControlCharacters;
 import java.time.Instant;
+import java.util.Optional;
+
 /// Decides whether a restore would give one tenant's data to another.
 ///
 /// A tenant from before cluster version 0.7 has users, and at first no identity. The one that it
@@ -10,8 +12,6 @@ import java.time.Instant;
 ///
 /// @param source the keyspace in the backup
 /// @param target the keyspace that gets its data
-import java.util.Optional;
-
 @SuppressWarnings("exports") // the commands read the same modules
 public record TenantCheck(SavedKeyspace source, SavedKeyspace target) {
   public static boolean isTenant(SavedKeyspace keyspace) {

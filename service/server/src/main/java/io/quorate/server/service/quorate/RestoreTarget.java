@@ -10,8 +10,6 @@ import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.Quota;
-/// The keyspace that a restore creates. One that is replaced passes on its settings. Otherwise the
-/// saved ones apply, as far as the cluster can have them.
 import io.quorate.server.cluster.TaggedSettings;
 import io.quorate.server.service.backup.KeyspaceDescriptions;
 import io.quorate.server.service.backup.TenantCheck;
@@ -20,6 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
+/// The keyspace that a restore creates. One that is replaced passes on its settings. Otherwise the
+/// saved ones apply, as far as the cluster can have them.
 final class RestoreTarget {
   private final BeginRestoreRequest request;
   private final @Nullable KeyspaceEntry former;
