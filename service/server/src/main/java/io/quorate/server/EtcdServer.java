@@ -232,6 +232,7 @@ public final class EtcdServer implements AutoCloseable {
                 live.events(),
                 alarms,
                 logSize::bytes,
+                ports.limit(),
                 new Logins(options.logins().bcryptCost(), tokens, workers.passwords()),
                 workers);
     try {

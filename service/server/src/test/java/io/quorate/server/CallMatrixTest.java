@@ -309,8 +309,9 @@ class CallMatrixTest {
         assertThat(seen.auditLines).isEmpty();
       } else {
         compare(method, route, seen, EXPECTED.get(method.shortName()));
-        ofReplica +=
-            method.has(Trait.AT_REPLICA) && method.handler() instanceof Handler.Unary ? 1 : 0;
+        boolean isLoad =
+            method.has(Trait.AT_REPLICA) && !method.shortName().startsWith("Archives/");
+        ofReplica += isLoad && method.handler() instanceof Handler.Unary ? 1 : 0;
       }
     }
     assertThat(sum(route.member, ofKeyspace) - recorded).isEqualTo((double) ofReplica);

@@ -15,6 +15,7 @@ import io.quorate.server.base.rpc.WorkerThreads;
 import io.quorate.server.call.Api;
 import io.quorate.server.call.ApiMethod;
 import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.activity.TenantConnections;
 import io.quorate.server.call.auth.Identities;
 import io.quorate.server.call.auth.Logins;
 import io.quorate.server.call.forward.ClusterParticipants;
@@ -75,6 +76,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -146,6 +148,7 @@ public final class ServiceArea implements MetricSource {
         new NodeEvents(InstantSource.system(), 1, 1),
         calls.alarms(List::of),
         () -> 0,
+        Map::of,
         new Logins(options.logins().bcryptCost(), Logins.loadTokens(options.logins()), readers),
         WorkerThreads.of(readers));
   }
@@ -158,6 +161,7 @@ public final class ServiceArea implements MetricSource {
       NodeEvents events,
       Alarms alarms,
       LongSupplier diskBytes,
+      TenantConnections connections,
       Logins logins,
       WorkerThreads threads) {
     DiskTasks diskTasks = new DiskTasks();
@@ -191,6 +195,7 @@ public final class ServiceArea implements MetricSource {
         new ActivityService(
                 options.name(),
                 calls.activity(),
+                connections,
                 keyspaces::all,
                 etcd.watches(),
                 server.node(),

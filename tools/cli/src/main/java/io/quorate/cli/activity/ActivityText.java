@@ -16,7 +16,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// An [ActivityReport] as tables for people. Empty tables are left out.
-final class ActivityText {
+public final class ActivityText {
   private static final int KEY_WIDTH = 40;
   private static final String NONE = "-";
 
@@ -35,6 +35,7 @@ final class ActivityText {
     StringWriter text = new StringWriter();
     ActivityText tables = new ActivityText(report, rowsMax, new PrintWriter(text));
     tables.printSummary();
+    tables.printTenants();
     tables.printTraffic();
     tables.printDelays();
     return text.toString().lines().toList();
@@ -70,20 +71,40 @@ final class ActivityText {
             ControlCharacters.escape("Missing %s: %s".formatted(each.endpoint(), each.error()))));
   }
 
+  /// The keyspace `default` alone would only repeat the summary.
+  private void printTenants() {
+    if (report.tenants().stream().allMatch(each -> each.keyspace().equals("default"))) {
+      return;
+    }
+    print(
+        new Table("TENANT", "CLIENTS", "REQ/S", "FAILED/S", "P50", "P99", "IN/S", "OUT/S"),
+        report.tenants(),
+        each ->
+            trafficCells(
+                each.keyspace(),
+                Integer.toString(each.connections()),
+                each.rates(),
+                each.latency()));
+  }
+
+  private static List<String> trafficCells(
+      String first, String second, Rates rates, @Nullable Latency latency) {
+    return List.of(
+        first,
+        second,
+        rate(rates.requests()),
+        rate(rates.failures()),
+        percentile(latency, Latency::p50Micros),
+        percentile(latency, Latency::p99Micros),
+        size(rates.receivedBytes()),
+        size(rates.sentBytes()));
+  }
+
   private void printTraffic() {
     print(
         new Table("METHOD", "KEYSPACE", "REQ/S", "FAILED/S", "P50", "P99", "IN/S", "OUT/S"),
         report.methods(),
-        each ->
-            List.of(
-                each.method(),
-                each.keyspace(),
-                rate(each.rates().requests()),
-                rate(each.rates().failures()),
-                percentile(each.latency(), Latency::p50Micros),
-                percentile(each.latency(), Latency::p99Micros),
-                size(each.rates().receivedBytes()),
-                size(each.rates().sentBytes())));
+        each -> trafficCells(each.method(), each.keyspace(), each.rates(), each.latency()));
     print(
         new Table("CLIENT", "KEYSPACE", "REQ/S", "IN/S", "OUT/S", "MOSTLY", "PREFIX"),
         report.clients(),
@@ -181,7 +202,7 @@ final class ActivityText {
         : escaped.substring(0, escaped.offsetByCodePoints(0, KEY_WIDTH - 3)) + "...";
   }
 
-  private static String rate(double perSecond) {
+  public static String rate(double perSecond) {
     return String.format(Locale.ROOT, perSecond > 0 && perSecond < 10 ? "%.2f" : "%.0f", perSecond);
   }
 
@@ -189,7 +210,7 @@ final class ActivityText {
     return GoSize.of(Math.round(bytes));
   }
 
-  private static String percentile(@Nullable Latency latency, ToLongFunction<Latency> micros) {
+  public static String percentile(@Nullable Latency latency, ToLongFunction<Latency> micros) {
     return latency == null ? NONE : duration(micros.applyAsLong(latency));
   }
 

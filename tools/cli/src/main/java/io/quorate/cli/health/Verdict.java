@@ -102,6 +102,11 @@ public record Verdict(
 
   /// The first findings of each kind, and the subjects of the next ones.
   public List<String> lines() {
+    return linesOf(findings);
+  }
+
+  /// As [#lines], for some findings.
+  public static List<String> linesOf(List<Finding> findings) {
     List<String> lines = new ArrayList<>();
     Map<String, List<Finding>> byKind =
         findings.stream()

@@ -7,6 +7,6 @@ import picocli.CommandLine.Command;
 @Command(
     name = "tenant",
     header = "Creates keyspaces with bound users from a file.",
-    subcommands = ApplyCommand.class,
+    subcommands = {ApplyCommand.class, ListCommand.class, ShowCommand.class},
     footer = {"", "Examples:", "  quorate tenant apply tenants.yaml --dry-run --user root"})
 public final class TenantCommand extends CommandGroup {}

@@ -2,6 +2,7 @@
 
 import { html } from "preact";
 import { Loading } from "quorate/parts";
+import { address } from "quorate/route";
 import { useServer } from "quorate/server";
 import { t } from "quorate/words";
 
@@ -19,6 +20,11 @@ export function KeyspaceField({ keyspace, placeholder, onChange }) {
     <input key=${keyspace} list="keyspaces" size="14" defaultValue=${keyspace} placeholder=${placeholder} onChange=${(event) => onChange(event.target.value)} />
     <datalist id="keyspaces">${(value ?? []).map(({ name }) => html`<option key=${name} value=${name} />`)}</datalist>
   </label>`;
+}
+
+/** A link to the page of a keyspace. A long name loses its middle, since generated names differ at their ends. */
+export function Name({ view, name }) {
+  return html`<a href=${address(view, name)} title=${name} aria-label=${name}>${name.length > 24 ? `${name.slice(0, 14)}…${name.slice(-9)}` : name}</a>`;
 }
 
 /** A figure with a bar for its share of a total. */
