@@ -213,7 +213,7 @@
 #zone: ''
 
 # Allowed clock drift for lease reads in percent; 0 disables them. Must be the same on all servers.
-#quorate-lease-drift-percent: 0
+#lease-drift-percent: 0
 
 # By how much revisions are increased after --force-new-cluster, and when the cluster continues
 # from older copies of its disks. Older revisions count as compacted.
@@ -221,19 +221,19 @@
 
 # Preference of this server as a leader. A leader with a lower priority transfers its leadership to
 # this server.
-#quorate-leader-priority: 0
+#leader-priority: 0
 
 # Requests that a keyspace may always have in progress while others are active. 0 holds no request
 # back.
-#quorate-keyspace-window: 32
+#keyspace-window: 32
 
 # Speed limit for fetching snapshots from other servers, for all keyspaces together, in MiB per
 # second.
-#quorate-fetch-mib-per-second: 128
+#fetch-mib-per-second: 128
 
 # Removes an alarm when its cause is gone. Otherwise, as in etcd, it stays until 'etcdctl alarm
 # disarm'.
-#quorate-disarm-alarms: false
+#disarm-alarms: false
 
 # Where logins and administrative changes are logged: a file, stderr or stdout. Off if empty.
 #audit-log: ''

@@ -167,7 +167,7 @@ class KeyspaceSettingsCommandsTest {
       await(0, "keyspace update a --quota-bytes 1000");
 
       assertThat(expect(1, "keyspace restore a --replace " + file))
-          .contains("keyspace update a --quota-bytes")
+          .contains("keyspace update a --quota ")
           .doesNotContain(": quorate:");
       assertThat(expect(0, "get k --keyspace a")).contains("later");
       assertThat(expect(1, "keyspace create b --replicas 3")).containsOnlyOnce("quorate:");

@@ -395,8 +395,19 @@ class QuorateCommandTest {
       node.addGroup(5);
       node.finish(Map.of());
     }
+    List<Path> before = filesIn(folder);
+    assertThat(run("repair --dry-run --data-dir " + folder)).isZero();
+    assertThat(out.toString()).contains("deletes the state of groups [5]");
+    assertThat(filesIn(folder)).isEqualTo(before);
     assertThat(run("repair --data-dir " + folder)).isZero();
+    assertThat(filesIn(folder)).isNotEqualTo(before);
     assertThat(out.toString()).contains("groups [5]", "Start the node");
+  }
+
+  private static List<Path> filesIn(Path folder) throws IOException {
+    try (Stream<Path> files = Files.walk(folder)) {
+      return files.sorted().toList();
+    }
   }
 
   /// Nothing is typed.

@@ -3,6 +3,7 @@ package io.quorate.bytes;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -69,9 +70,15 @@ public final class SizeText {
     if (tryParse(of(bytes)).equals(Optional.of(bytes))) {
       return of(bytes);
     }
-    int power = Math.min(Long.numberOfTrailingZeros(bytes) / 10, PREFIXES.length());
-    return power == 0
-        ? bytes + " B"
-        : (bytes >> (10 * power)) + " " + PREFIXES.charAt(power - 1) + "iB";
+    for (int power = PREFIXES.length(); power > 0; power--) {
+      for (String unit :
+          List.of(PREFIXES.charAt(power - 1) + "iB", "kMGT".charAt(power - 1) + "B")) {
+        long one = parse("1" + unit);
+        if (bytes % one == 0) {
+          return bytes / one + " " + unit;
+        }
+      }
+    }
+    return bytes + " B";
   }
 }

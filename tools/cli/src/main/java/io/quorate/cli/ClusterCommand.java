@@ -87,10 +87,15 @@ public abstract class ClusterCommand extends Subcommand {
   /// @param print prints the answer and returns the exit code
   protected final <A> int ask(Function<EtcdClient, A> question, ToIntFunction<A> print) {
     try (EtcdClient client = connect()) {
-      return print.applyAsInt(question.apply(client));
+      return isConfirmed(client) ? print.applyAsInt(question.apply(client)) : DONE;
     } catch (EtcdException | IllegalArgumentException e) {
       return failed(String.valueOf(e.getMessage()));
     }
+  }
+
+  /// Whether `ask` sends its request. A command that destroys consults its [Confirmation] here.
+  protected boolean isConfirmed(EtcdClient client) {
+    return true;
   }
 
   /// A client of the cluster, which must be closed.

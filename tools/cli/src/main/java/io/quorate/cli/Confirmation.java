@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import io.quorate.client.EtcdException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
@@ -17,11 +18,14 @@ import picocli.CommandLine.Spec;
 /// | with `--yes`, or without a terminal | standard error | goes on |
 /// | as `etcdctl` or `etcdutl` | nowhere | goes on |
 public final class Confirmation {
+  /// The last line of a dry run.
+  public static final String UNCHANGED = "Dry run: nothing was changed.";
+
   /// The result of `--dry-run`.
   record Preview(boolean dryRun, List<String> effects) {
     void print(PrintWriter out) {
       effects.forEach(out::println);
-      out.println("Dry run: nothing was changed.");
+      out.println(UNCHANGED);
     }
   }
 
@@ -52,7 +56,11 @@ public final class Confirmation {
       return confirmQuietly(effects);
     }
     if (!isOfEtcd()) {
-      effects.get().forEach(new LineWriter(command.commandLine().getErr())::println);
+      try {
+        effects.get().forEach(new LineWriter(command.commandLine().getErr())::println);
+      } catch (EtcdException | IllegalArgumentException _) {
+        // The request itself decides the result of a script, which may lack the right to look.
+      }
     }
     return true;
   }

@@ -26,7 +26,7 @@ public final class TimeoutFlag {
 
   /// @param byDefault the limit unless the command line or the environment sets one
   public TimeoutFlag(Duration byDefault) {
-    this.text = OF_ENVIRONMENT.isEmpty() ? byDefault.toSeconds() + "s" : OF_ENVIRONMENT;
+    this.text = OF_ENVIRONMENT.isEmpty() ? DurationText.exact(byDefault) : OF_ENVIRONMENT;
   }
 
   /// Whether the command line or the environment sets the limit.

@@ -1,12 +1,16 @@
 package io.quorate.migrate;
 
+import io.quorate.bytes.Bytes;
 import io.quorate.cli.Advice;
+import io.quorate.cli.Confirmation;
 import io.quorate.cli.ConnectionFlags;
+import io.quorate.cli.KeyCount;
 import io.quorate.cli.Subcommand;
 import io.quorate.cli.TimeoutFlag;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
+import io.quorate.client.KeyRange;
 import io.quorate.migrate.etcd.Migration;
 import io.quorate.migrate.etcd.MigrationException;
 import io.quorate.migrate.zookeeper.Ensemble;
@@ -19,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -110,6 +115,8 @@ public final class MigrateCommand extends Subcommand {
 
   @Mixin private TimeoutFlag timeout = new TimeoutFlag(TIMEOUT);
 
+  @Mixin private Confirmation confirmation = new Confirmation();
+
   @Override
   public Integer call() {
     if (waitsForTarget && zooKeeper != null) {
@@ -142,12 +149,29 @@ public final class MigrateCommand extends Subcommand {
     checkDifferent("--from", from, "--to", to);
     try (EtcdClient old = EtcdClient.of(from, timeout.value());
         EtcdClient copy = EtcdClient.of(to, timeout.value())) {
+      if (!confirmOverwrite(
+          to,
+          () ->
+              waitsForTarget
+                  ? "all keys"
+                  : KeyCount.ofRange(copy, KeyRange.prefix(Bytes.utf8(""))))) {
+        return DONE;
+      }
       if (waitsForTarget) {
         var _ = old.status(); // a wrong source must fail before the target is started
         awaitLeader(to);
       }
       return migrate(old.followMembers(), copy.followMembers());
     }
+  }
+
+  private boolean confirmOverwrite(List<Endpoint> to, Supplier<String> content) {
+    return confirmation.confirm(() ->
+        overwrite
+            ? List.of(
+                "This replaces %s at %s by the data of the source."
+                    .formatted(content.get(), to.getFirst()))
+            : List.of());
   }
 
   /// Each attempt has a new client, because the backoff of a connection outlasts short leases.
@@ -225,6 +249,9 @@ public final class MigrateCommand extends Subcommand {
     TreeMigration.Options options =
         new TreeMigration.Options(requireValid(flags::authInfos), overwrite, untilEqual);
     checkDifferent("--from-zookeeper", from.servers(), "--to-zookeeper", to.servers());
+    if (!confirmOverwrite(to.servers(), () -> "all znodes")) {
+      return DONE;
+    }
     MigrationDisplay display = new MigrationDisplay(err(), progress());
     try (var _ = new InterruptOnExit();
         TreeMigration migration = new TreeMigration(from, to, options, display)) {

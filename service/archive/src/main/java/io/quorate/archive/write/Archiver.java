@@ -10,6 +10,7 @@ import io.quorate.archive.store.MissingKeyException;
 import io.quorate.archive.store.ObjectStore;
 import io.quorate.archive.store.StoreProbe;
 import io.quorate.archive.store.StoreRefusedException;
+import io.quorate.bytes.DurationText;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import java.io.IOException;
@@ -289,7 +290,7 @@ public final class Archiver {
                       points.timeline().id(),
                       point.source().cluster(),
                       store.location(),
-                      RetentionPeriod.text(point.retention().orElseThrow())));
+                      DurationText.exact(point.retention().orElseThrow())));
     } catch (EtcdException e) {
       enter("stores points, but cannot tell the cluster: " + e.getMessage());
     }

@@ -19,6 +19,7 @@ import io.quorate.archive.format.Versions;
 import io.quorate.archive.store.ArchiveException;
 import io.quorate.archive.store.Cipher;
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.DurationText;
 import io.quorate.kv.RangeSize;
 import java.io.IOException;
 import java.time.Duration;
@@ -207,8 +208,8 @@ final class PointWriter {
     Duration ahead = Duration.between(ofMember, own);
     if (ahead.abs().compareTo(CLOCK_DIFFERENCE_MAX) > 0) {
       throw new ArchiveException(
-          "the clocks of this machine and of a member differ by more than %d minutes; correct them"
-              .formatted(CLOCK_DIFFERENCE_MAX.toMinutes()));
+          "the clocks of this machine and of a member differ by more than %s; correct them"
+              .formatted(DurationText.exact(CLOCK_DIFFERENCE_MAX)));
     }
   }
 

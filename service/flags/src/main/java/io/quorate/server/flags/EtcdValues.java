@@ -58,7 +58,20 @@ final class EtcdValues {
     } else if (flag.type() instanceof FlagType.DurationValue && flag.group() != FlagGroup.OWN) {
       return DurationText.tryParse(value).filter(Duration::isNegative).isPresent() ? "0s" : value;
     }
-    return flag.type() instanceof FlagType.IntegerValue ? plainNumber(value) : value;
+    return flag.type() instanceof FlagType.IntegerValue
+        ? bareNumber(flag, plainNumber(value))
+        : value;
+  }
+
+  private static String bareNumber(EtcdFlag flag, String value) {
+    return switch (flag.successor().orElse(flag)) {
+      case QUOTA_BACKEND_BYTES, MAX_REQUEST_BYTES, ZOOKEEPER_JUTE_MAXBUFFER ->
+          Unit.BYTES.bareNumber(value);
+      case FETCH_MIB_PER_SECOND -> Unit.MEBIBYTES.bareNumber(value);
+      case HEARTBEAT_INTERVAL, ELECTION_TIMEOUT -> Unit.MILLISECONDS.bareNumber(value);
+      case AUTH_TOKEN_TTL -> Unit.SECONDS.bareNumber(value);
+      default -> value;
+    };
   }
 
   private static boolean meansDefault(EtcdFlag flag, String value) {

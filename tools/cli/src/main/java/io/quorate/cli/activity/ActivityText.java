@@ -1,13 +1,15 @@
 package io.quorate.cli.activity;
 
 import io.quorate.bytes.ControlCharacters;
+import io.quorate.bytes.DurationText;
+import io.quorate.bytes.SizeText;
 import io.quorate.cli.Table;
 import io.quorate.cli.activity.ActivityReport.Contender;
 import io.quorate.cli.activity.ActivityReport.Latency;
 import io.quorate.cli.activity.ActivityReport.Rates;
-import io.quorate.cli.operate.GoSize;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -56,9 +58,9 @@ public final class ActivityText {
     Rates total = report.total();
     var missing = report.members().stream().filter(each -> each.error() != null).toList();
     out.println(
-        "Last %d s, %d of %d members: %s requests/s, %s failed/s, %s/s in, %s/s out"
+        "Last %s, %d of %d members: %s requests/s, %s failed/s, %s/s in, %s/s out"
             .formatted(
-                report.windowSeconds(),
+                DurationText.of(Duration.ofSeconds(report.windowSeconds())),
                 report.members().size() - missing.size(),
                 report.members().size(),
                 rate(total.requests()),
@@ -207,7 +209,7 @@ public final class ActivityText {
   }
 
   private static String size(double bytes) {
-    return GoSize.of(Math.round(bytes));
+    return SizeText.of(Math.round(bytes));
   }
 
   public static String percentile(@Nullable Latency latency, ToLongFunction<Latency> micros) {
@@ -215,6 +217,6 @@ public final class ActivityText {
   }
 
   private static String duration(long micros) {
-    return String.format(Locale.ROOT, micros < 10_000 ? "%.2f ms" : "%.0f ms", micros / 1000.0);
+    return DurationText.of(Duration.ofNanos(micros * 1000));
   }
 }

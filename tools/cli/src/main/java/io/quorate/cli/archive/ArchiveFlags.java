@@ -29,7 +29,7 @@ public final class ArchiveFlags {
   private CommandSpec command = CommandSpec.create();
 
   @Option(
-      names = "--key-file",
+      names = {"--archive-key", "--key-file"},
       paramLabel = "FILE",
       description = "The keys of an encrypted archive, from 'quorate archive key'.")
   private @Nullable Path keyFile;

@@ -32,7 +32,7 @@ public final class PointFlags {
   private @Nullable String at;
 
   @Option(
-      names = "--revision",
+      names = {"--rev", "--revision"},
       paramLabel = "NUMBER",
       description = "Take the keyspace at this revision, which may be between two points.")
   private @Nullable Long revision;

@@ -44,7 +44,7 @@ public record Verdict(
 
     @Override
     public String toString() {
-      return "%-8s  %s: %s; %s".formatted(severity, title, sentence, nextStep);
+      return "%-8s  %s: %s; %s [%s]".formatted(severity, title, sentence, nextStep, kind);
     }
   }
 

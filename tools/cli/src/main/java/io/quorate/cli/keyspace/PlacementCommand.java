@@ -72,6 +72,7 @@ public final class PlacementCommand extends CommandGroup {
 
   @Command(
       name = "set",
+      aliases = "update",
       header = "Changes the rules for placing replicas.",
       description = {"", "Settings that are not named stay as they are."})
   static final class SetPolicy extends PolicyChange {

@@ -3,7 +3,6 @@ package io.quorate.cli.keyspace;
 import io.quorate.api.keyspace.Retention;
 import io.quorate.bytes.DurationText;
 import java.time.Duration;
-import java.util.Locale;
 
 /// The values of settings, in the form that options take and reports show.
 public final class SettingText {
@@ -33,7 +32,9 @@ public final class SettingText {
   static String retention(Retention rule) {
     return switch (rule.getRuleCase()) {
       case PERIOD_MILLIS ->
-          rule.getPeriodMillis() == 0 ? OFF : duration(Duration.ofMillis(rule.getPeriodMillis()));
+          rule.getPeriodMillis() == 0
+              ? OFF
+              : DurationText.withoutDays(Duration.ofMillis(rule.getPeriodMillis()));
       case REVISIONS -> rule.getRevisions() == 0 ? OFF : rule.getRevisions() + REVISIONS;
       case RULE_NOT_SET -> SERVER;
     };
@@ -66,10 +67,5 @@ public final class SettingText {
       throw new IllegalArgumentException("use a whole number, or 0 for no limit");
     }
     return Long.parseLong(text);
-  }
-
-  /// Such as `1h30m`.
-  static String duration(Duration duration) {
-    return duration.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
   }
 }

@@ -22,6 +22,11 @@ public abstract class KeyspaceRequestCommand extends RequestCommand {
     super(timeout);
   }
 
+  /// Ends a sentence, if the command line names the keyspace.
+  protected final String inKeyspace() {
+    return keyspace == null ? "" : " in keyspace " + keyspace;
+  }
+
   final boolean namesKeyspace() {
     return keyspace != null;
   }

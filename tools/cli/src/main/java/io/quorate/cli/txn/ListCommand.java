@@ -1,5 +1,6 @@
 package io.quorate.cli.txn;
 
+import io.quorate.bytes.DurationText;
 import io.quorate.cli.ClusterCommand;
 import io.quorate.cli.Table;
 import io.quorate.client.ClusterMember;
@@ -99,6 +100,6 @@ final class ListCommand extends ClusterCommand {
   }
 
   private static String age(@Nullable Long millis) {
-    return millis == null ? "-" : "%.1fs".formatted(millis / 1000.0);
+    return millis == null ? "-" : DurationText.of(Duration.ofMillis(millis));
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.cli.txn;
 
 import io.quorate.bytes.TextEncoding;
 import io.quorate.cli.ClusterCommand;
+import io.quorate.cli.InUnit;
 import io.quorate.cli.TextFile;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
@@ -66,6 +67,7 @@ final class RunCommand extends ClusterCommand {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      preprocessor = InUnit.Seconds.class,
       description = "Time limit of all attempts together (default: that of --command-timeout).")
   private @Nullable Integer timeoutSeconds;
 

@@ -6,6 +6,7 @@ import io.quorate.backup.EtcdBackupWriter;
 import io.quorate.backup.EtcdUsers;
 import io.quorate.backup.FurtherKeyspace;
 import io.quorate.backup.Origin;
+import io.quorate.bytes.SizeText;
 import io.quorate.kv.HistoryEntry;
 import io.quorate.kv.KeyDigest;
 import io.quorate.kv.state.KvSnapshot;
@@ -320,8 +321,8 @@ public final class KeyspaceBackup {
     if (free < RESERVED_BYTES) {
       throw Status.RESOURCE_EXHAUSTED
           .withDescription(
-              "quorate: no space for a backup: it is written to %s first, where only %d MiB are free"
-                  .formatted(folder, free >> 20))
+              "quorate: no space for a backup: it is written to %s first, where only %s are free"
+                  .formatted(folder, SizeText.of(free)))
           .asRuntimeException();
     }
   }

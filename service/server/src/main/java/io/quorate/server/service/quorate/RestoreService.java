@@ -8,6 +8,7 @@ import io.quorate.api.keyspace.ContinueRestoreResponse;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.RestorePlan;
 import io.quorate.api.keyspace.RestoredLease;
+import io.quorate.bytes.SizeText;
 import io.quorate.kv.Command;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.KvError;
@@ -223,8 +224,8 @@ public final class RestoreService {
       } else {
         reply.fail(
             Status.FAILED_PRECONDITION.withDescription(
-                "quorate: the keys take %d bytes, and do not fit on the disks: %s; enlarge these disks, drop other keyspaces, or delete their keys and compact. Nothing was changed"
-                    .formatted(size.bytes(), String.join(", ", shortfalls))));
+                "quorate: the keys take %s, and do not fit on the disks: %s; enlarge these disks, drop other keyspaces, or delete their keys and compact. Nothing was changed"
+                    .formatted(SizeText.of(size.bytes()), String.join(", ", shortfalls))));
       }
     });
   }

@@ -5,6 +5,7 @@ import io.quorate.api.keyspace.BeginRestoreRequest;
 import io.quorate.api.keyspace.KeyspaceInfo;
 import io.quorate.api.keyspace.RestorePlan;
 import io.quorate.api.keyspace.SavedKeyspace;
+import io.quorate.bytes.SizeText;
 import io.quorate.protocol.EngineName;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
@@ -125,11 +126,11 @@ final class RestoreTarget {
               .formatted(name));
     } else if (!restoresSettings() && !quota().allows(request.getBytes(), 0)) {
       return refused(
-          "the keys take %d bytes, and keyspace '%s' may have %d; run 'quorate keyspace %s %s --quota-bytes BYTES', then restore with --replace"
+          "the keys take %s, and keyspace '%s' may have %s; run 'quorate keyspace %s %s --quota SIZE', then restore with --replace"
               .formatted(
-                  request.getBytes(),
+                  SizeText.of(request.getBytes()),
                   name,
-                  quota().bytes(),
+                  SizeText.exact(quota().bytes()),
                   former == null ? "create" : "update",
                   name));
     }
