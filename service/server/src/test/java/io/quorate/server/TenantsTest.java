@@ -73,6 +73,7 @@ import io.quorate.server.call.auth.Credentials.Token;
 import io.quorate.server.call.guard.AccessGuard;
 import io.quorate.server.cluster.AuthCommand;
 import io.quorate.server.cluster.user.KeyRange;
+import io.quorate.server.cluster.user.KeyspaceBinding;
 import io.quorate.server.cluster.user.Permission;
 import io.quorate.testsupport.FreePorts;
 import io.quorate.testsupport.SlowTest;
@@ -87,8 +88,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -541,5 +544,18 @@ class TenantsTest {
                 .getHeader()
                 .getRevision())
         .isZero();
+  }
+
+  @Test
+  void a_tenant_of_an_earlier_release_gets_an_identity_by_itself() {
+    cluster.create("earlier", 1);
+    addUser("earlier");
+    Supplier<KeyspaceInfo> info =
+        () -> root.keyspaceAdmin().updateInfo("earlier", KeyspaceOptions.NONE);
+    cluster.submit(
+        new AuthCommand.BindUser(
+            "earlier", Optional.of(new KeyspaceBinding("earlier", info.get().getGroup()))));
+    cluster.server(0).await("the identity", () -> info.get().getTenant().getId() != 0);
+    assertThat(info.get().getTenant().getSinceMillis()).isZero();
   }
 }

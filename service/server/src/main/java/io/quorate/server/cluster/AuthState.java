@@ -2,6 +2,7 @@ package io.quorate.server.cluster;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.server.cluster.AuthAnswer.Refusal;
+import io.quorate.server.cluster.user.KeyRange;
 import io.quorate.server.cluster.user.KeyspaceBinding;
 import io.quorate.server.cluster.user.Revocation;
 import io.quorate.server.cluster.user.Role;
@@ -116,6 +117,19 @@ public record AuthState(
             user -> !user.binding().map(change).equals(user.binding()),
             user -> user.withBinding(user.binding().map(change)));
     return changed.changesSince(users).isEmpty() ? this : with(changed, roles);
+  }
+
+  /// Permissions name their keyspace, so a later one with the name would inherit them.
+  AuthState withoutPermissionsIn(String keyspace) {
+    AuthState next = this;
+    for (Map.Entry<String, Role> role : roles.entrySet()) {
+      for (KeyRange range : role.getValue().permissions().keySet()) {
+        if (range.keyspace().equals(keyspace)) {
+          next = next.after(new AuthCommand.RevokePermission(role.getKey(), range));
+        }
+      }
+    }
+    return next;
   }
 
   private ChunkedMap<String, User> usersAfter(

@@ -343,6 +343,9 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
               ? catalogue.without(entry)
               : catalogue.with(entry);
       catalogueListener.run();
+      if (command instanceof KeyspaceCommand.Drop && entry.settings().tenant().isPresent()) {
+        auth = auth.withoutPermissionsIn(entry.name());
+      }
       if (command instanceof KeyspaceCommand.Drop && auth.hasBindings()) {
         auth =
             auth.withBindings(

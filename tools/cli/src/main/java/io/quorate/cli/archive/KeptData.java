@@ -8,6 +8,7 @@ import io.quorate.api.archive.ListArchivesResponse;
 import io.quorate.api.keyspace.KeyspaceInfo;
 import io.quorate.api.keyspace.TenantIdentity;
 import io.quorate.bytes.ControlCharacters;
+import io.quorate.cli.ShellWord;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.ReadLevel;
 // archivers
@@ -101,8 +102,11 @@ public record KeptData(List<Kept> archives, List<String> sentences) {
         hasTerms ? time(now + terms.getErasureMillis()) : null,
         Stream.concat(
                 Stream.of(
-                    "quorate keyspace restore", keyspace, quoted(archive.getLocation()), choice),
-                terms.getReadOptionsList().stream().map(KeptData::quoted))
+                    "quorate keyspace restore",
+                    keyspace,
+                    ShellWord.of(archive.getLocation()),
+                    choice),
+                terms.getReadOptionsList().stream().map(ShellWord::of))
             .collect(Collectors.joining(" ")));
   }
 
@@ -129,10 +133,5 @@ public record KeptData(List<Kept> archives, List<String> sentences) {
 
   private static String time(long millis) {
     return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
-  }
-
-  /// For a POSIX shell.
-  private static String quoted(String word) {
-    return word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 }

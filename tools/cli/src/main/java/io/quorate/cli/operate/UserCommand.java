@@ -11,6 +11,7 @@ import io.quorate.api.etcd.AuthUserGetResponse;
 import io.quorate.api.etcd.AuthUserGrantRoleRequest;
 import io.quorate.api.etcd.AuthUserListRequest;
 import io.quorate.api.etcd.AuthUserRevokeRoleRequest;
+import io.quorate.api.keyspace.AcceptEarlierCertificatesRequest;
 import io.quorate.api.keyspace.BindUserRequest;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.ListBindingsRequest;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Parameters;
       UserCommand.RevokeRole.class,
       UserCommand.Bind.class,
       UserCommand.Unbind.class,
+      UserCommand.AcceptEarlier.class,
       UserCommand.ListBindings.class
     },
     footer = {"", "Examples:", "  quorate user add ann", "  quorate user grant-role ann shop"})
@@ -310,6 +312,25 @@ public final class UserCommand extends CommandGroup {
           KeyspacesGrpc.getBindUserMethod(),
           BindUserRequest.newBuilder().setUser(name).build(),
           "User %s is not bound to a keyspace".formatted(name));
+    }
+  }
+
+  @Command(
+      name = "accept-earlier-certificates",
+      header = "Accepts certificates of other issuers from before a user's revocation.",
+      description = {
+        "",
+        "This is for an issuer that backdates its certificates, or after a mistake. Whoever still has an earlier certificate with this name can log in again. Those of 'quorate tenant add' stay revoked.",
+        ""
+      })
+  static final class AcceptEarlier extends OneUser {
+    @Override
+    public Integer call() {
+      return send(
+          KeyspacesGrpc.getAcceptEarlierCertificatesMethod(),
+          AcceptEarlierCertificatesRequest.newBuilder().setUser(name).build(),
+          "User %s accepts all valid certificates of other issuers, also those of former holders"
+              .formatted(name));
     }
   }
 

@@ -18,6 +18,7 @@ import io.quorate.server.call.forward.KeyspaceRoutes;
 import io.quorate.server.call.forward.RemovedReplicas;
 import io.quorate.server.call.guard.Alarms;
 import io.quorate.server.call.guard.TenantRules;
+import io.quorate.server.call.tenant.EarlierTenants;
 import io.quorate.server.call.tenant.TenantCalls;
 import io.quorate.server.cluster.AlarmRaiser;
 import io.quorate.server.cluster.Catalogue;
@@ -52,6 +53,7 @@ public final class CallArea implements MetricSource {
   private final AuthStore users;
   private final TenantRules tenantRules;
   private final TenantCalls tenantCalls;
+  private final EarlierTenants earlierTenants;
   private final ClientStreams clientStreams = new ClientStreams();
   private final OpenStreams streams = new OpenStreams();
   private final KeyspaceSet leaderless = new KeyspaceSet(each -> !knowsLeader(each));
@@ -104,6 +106,7 @@ public final class CallArea implements MetricSource {
             isNewCluster,
             () -> ClusterState.supportsTags(server.node().clusterVersion()));
     this.tenantRules = new TenantRules(users, state::catalogue);
+    this.earlierTenants = new EarlierTenants(server);
     this.tenantCalls = new TenantCalls(users, tenantRules);
     admission.reconcile(state.catalogue(), keyspaces.byName());
     List.of(removedReplicas, admission, leaderless).forEach(keyspaces.visits()::add);
@@ -132,6 +135,7 @@ public final class CallArea implements MetricSource {
         });
     users.maintain();
     tenantCalls.maintain();
+    earlierTenants.identify();
     audit.maintain();
     endStreamsWithoutLeader();
   }

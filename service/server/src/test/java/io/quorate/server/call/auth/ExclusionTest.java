@@ -14,7 +14,9 @@ import io.quorate.server.cluster.KeyspaceCommand;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Quota;
 import io.quorate.server.cluster.TaggedSettings;
+import io.quorate.server.cluster.user.KeyRange;
 import io.quorate.server.cluster.user.KeyspaceBinding;
+import io.quorate.server.cluster.user.Permission;
 import io.quorate.server.cluster.user.TenantClaim;
 import io.quorate.server.service.backup.BackupUsers;
 import java.io.ByteArrayInputStream;
@@ -181,5 +183,17 @@ class ExclusionTest {
                 .revocation("red")
                 .timeMillis())
         .isEqualTo(NOW);
+  }
+
+  @Test
+  void the_permissions_of_roles_in_a_keyspace_end_with_its_tenant() {
+    addTenant(TENANT);
+    apply(new AuthCommand.AddRole("audit"));
+    for (String keyspace : List.of("red", "default")) {
+      apply(new AuthCommand.GrantPermission("audit", Permission.READ, KeyRange.all(keyspace)));
+    }
+    removeTenant();
+    assertThat(state.auth().role("audit").orElseThrow().permissions())
+        .containsOnlyKeys(KeyRange.all("default"));
   }
 }
