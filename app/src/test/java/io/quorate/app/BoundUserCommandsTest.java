@@ -26,8 +26,6 @@ class BoundUserCommandsTest {
   private static final int PORT = LocalCluster.freePorts(1).getFirst();
   private static final String DECISION = "quorate/transactions/decision/1/2";
 
-  private record Result(int code, String out, String err) {}
-
   @TempDir private static Path data;
   private static EtcdServer server;
 
@@ -65,6 +63,13 @@ class BoundUserCommandsTest {
     assertThat(succeeds("shop", command)).doesNotContain("default");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"du", "defrag"})
+  void only_root_is_told_of_other_keyspaces(String command) {
+    assertThat(run("root", command).err()).contains("only keyspace default, 1 of 3");
+    assertThat(run("shop", command).err()).doesNotContain("default");
+  }
+
   @Test
   void a_key_without_a_keyspace_belongs_to_that_of_the_user() {
     assertThat(succeeds("shop", "txn run if k missing del j put k v get k")).contains("shop/k");
@@ -85,19 +90,17 @@ class BoundUserCommandsTest {
         .contains("stock", "(keyspace shop)");
 
     succeeds("shop", "put", DECISION, "1");
-    Result partial = run("root", "txn list");
-    assertThat(partial.code).isOne();
-    assertThat(partial.out).contains("(keyspace other)");
-    assertThat(partial.err).contains("cannot read the decisions in keyspace shop");
+    CommandRun partial = run("root", "txn list");
+    assertThat(partial.code()).isOne();
+    assertThat(partial.out()).contains("(keyspace other)");
+    assertThat(partial.err()).contains("cannot read the decisions in keyspace shop");
   }
 
   private static String succeeds(String user, String command, String... more) {
-    Result result = run(user, command, more);
-    assertThat(result.code).as("%s: %s", command, result).isZero();
-    return result.out;
+    return run(user, command, more).result();
   }
 
-  private static Result run(String user, String command, String... more) {
+  private static CommandRun run(String user, String command, String... more) {
     String line =
         "%s --endpoints 127.0.0.1:%d --user %s:secret --command-timeout 60s"
             .formatted(command, PORT, user);
@@ -108,6 +111,6 @@ class BoundUserCommandsTest {
             new StandardOutput(out, StandardCharsets.UTF_8, () -> false),
             new PrintWriter(err, true),
             Stream.concat(Stream.of(line.split(" ", -1)), Stream.of(more)).toArray(String[]::new));
-    return new Result(code, out.toString(StandardCharsets.UTF_8), err.toString());
+    return new CommandRun(code, out.toString(StandardCharsets.UTF_8), err.toString());
   }
 }

@@ -163,4 +163,17 @@ public abstract class ClusterCommand extends Subcommand {
     dialled = endpoints(endpoints, connection);
     return dialled;
   }
+
+  /// Tells an operator who has named no keyspace that the command has left out all but `default`.
+  protected final void noteOtherKeyspaces(String advice) {
+    try (EtcdClient client =
+        EtcdClient.of(parsedEndpoints(), timeoutAtMost(Duration.ofSeconds(5)))) {
+      int count = client.keyspaces().size();
+      if (count > 1) {
+        err().printf("This covers only keyspace default, 1 of %,d; %s.%n", count, advice);
+      }
+    } catch (EtcdException _) {
+      // etcd has no others, and a member without a leader cannot list them.
+    }
+  }
 }
