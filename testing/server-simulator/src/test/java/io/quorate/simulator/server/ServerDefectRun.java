@@ -36,6 +36,9 @@ public final class ServerDefectRun implements DefectSimulation {
   /// The same for [RandomSuspensions].
   private static final String SUSPENSIONS = "suspensions";
 
+  /// The same for [RandomAccessLosses].
+  private static final String ACCESS = "access";
+
   /// The same for [FloodedKeyspace].
   private static final String FLOOD = "flood";
 
@@ -132,6 +135,9 @@ public final class ServerDefectRun implements DefectSimulation {
     }
     if (name.equals(SUSPENSIONS)) {
       return seed -> brokenRule(() -> RandomSuspensions.simulate(seed, engine));
+    }
+    if (name.equals(ACCESS)) {
+      return seed -> brokenRule(() -> RandomAccessLosses.simulate(seed, engine));
     }
     if (name.equals(MOVES)) {
       return seed -> brokenRule(PlacementUnderFaultsTest.shortScenario(engine, seed));
