@@ -88,7 +88,7 @@ final class PemFiles {
       DurableFiles.replace(
           file, text.toString().lines().toList(), DurableFiles.permissions(file, permissions));
     } catch (IOException e) {
-      throw new CommandFailedException("cannot write " + Reason.of(file, e));
+      throw new CommandFailedException("cannot write %s: %s".formatted(file, Reason.first(e)));
     }
   }
 }
