@@ -40,6 +40,10 @@ class DocumentedCertificatesTest {
         }
       }
       String options = " --endpoints n2.example:2379 --certs-dir certs";
+      assertThat(CommandRun.of(withCertsDir("get tea --keyspace blue" + options)).result())
+          .contains("green");
+      assertThat(CommandRun.of(withCertsDir("get tea" + options + "/users/blue")).result())
+          .contains("green");
       assertThat(CommandRun.of(withCertsDir("status" + options)).out())
           .contains("n3")
           .doesNotContain("UNPROTECTED", "NO LOGIN", "OPEN PORT");
