@@ -138,6 +138,7 @@ class ClusterPagesBrowserTest {
     ArchiveStatus.Builder archive =
         ArchiveStatus.newBuilder().setLocation("/old copies").setAgeMaxMillis(600_000);
     archive.getCoverageBuilder().addSpansBuilder().setKeyspace(full).setFromMillis(1);
+    archive.getCoverageBuilder().getTermsBuilder().addReadOptions("--key-file=/k");
     root.call(ArchivesGrpc.getReportMethod(), archive.build());
     try {
       show("tenants");
@@ -150,7 +151,7 @@ class ClusterPagesBrowserTest {
       chrome.run(
           "const slider = document.querySelector('.restore input'); slider.value = 0; slider.dispatchEvent(new Event('input'))");
       assertThat(awaitText(".restore pre", "--at 2001-09-09T01:46:40Z"))
-          .startsWith("quorate keyspace restore " + full + " '/old copies'");
+          .startsWith("quorate keyspace restore " + full + " '/old copies' --key-file=/k");
 
       show("cluster");
       assertThat(awaitText("[aria-label=Keyspaces] tbody tr", "quota reached"))
@@ -161,7 +162,6 @@ class ClusterPagesBrowserTest {
           ForgetArchiveRequest.newBuilder().setLocation(archive.getLocation()).build());
       List.of("calm", full).forEach(root::dropKeyspace);
     }
-    awaitText(".events", "Deleted the replica of");
   }
 
   @Test

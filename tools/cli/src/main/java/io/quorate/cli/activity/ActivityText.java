@@ -55,18 +55,14 @@ public final class ActivityText {
   }
 
   private void printSummary() {
-    Rates total = report.total();
     var missing = report.members().stream().filter(each -> each.error() != null).toList();
     out.println(
-        "Last %s, %d of %d members: %s requests/s, %s failed/s, %s/s in, %s/s out"
+        "Last %s, %d of %d members: %s"
             .formatted(
                 DurationText.of(Duration.ofSeconds(report.windowSeconds())),
                 report.members().size() - missing.size(),
                 report.members().size(),
-                rate(total.requests()),
-                rate(total.failures()),
-                size(total.receivedBytes()),
-                size(total.sentBytes())));
+                traffic(report.total())));
     report.omissions().forEach(each -> out.println("Incomplete " + ControlCharacters.escape(each)));
     missing.forEach(each ->
         out.println(
@@ -202,6 +198,15 @@ public final class ActivityText {
     return escaped.codePointCount(0, escaped.length()) <= KEY_WIDTH
         ? escaped
         : escaped.substring(0, escaped.offsetByCodePoints(0, KEY_WIDTH - 3)) + "...";
+  }
+
+  public static String traffic(Rates rates) {
+    return "%s requests/s, %s failed/s, %s/s in, %s/s out"
+        .formatted(
+            rate(rates.requests()),
+            rate(rates.failures()),
+            size(rates.receivedBytes()),
+            size(rates.sentBytes()));
   }
 
   public static String rate(double perSecond) {

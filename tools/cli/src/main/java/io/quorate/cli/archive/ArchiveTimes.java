@@ -16,10 +16,12 @@ import java.util.TreeMap;
 /// The times to which an archive can restore keyspaces, as its archiver has told the cluster. Times
 /// are milliseconds since 1970.
 ///
+/// @param readOptions the words of a command line that read the archive, such as its key file
 /// @param now the clock of the member that has answered
 /// @param keyspaces the periods by name, the oldest first
 public record ArchiveTimes(
     String location,
+    List<String> readOptions,
     long now,
     long ageMillis,
     boolean behind,
@@ -61,6 +63,7 @@ public record ArchiveTimes(
                             span.getToMillis() == 0 ? lastPoint : span.getToMillis()))));
     return new ArchiveTimes(
         archive.getLocation(),
+        archive.getCoverage().getTerms().getReadOptionsList(),
         now,
         archive.getAgeMillis(),
         archive.getAgeMillis() > archive.getAgeMaxMillis()

@@ -147,12 +147,7 @@ record OverviewText(TenantOverview overview, PrintWriter out) {
   }
 
   private String load(TenantLoad load) {
-    DoubleFunction<String> bytes = amount -> SizeText.of(Math.round(amount));
-    return "%s requests/s, %s failed/s, %s/s in, %s/s out"
-        .formatted(
-            counted(load.rates().requests(), ActivityText::rate),
-                counted(load.rates().failures(), ActivityText::rate),
-            counted(load.rates().receivedBytes(), bytes), counted(load.rates().sentBytes(), bytes));
+    return (overview.loadComplete() ? "" : "at least ") + ActivityText.traffic(load.rates());
   }
 
   private static String latency(TenantLoad load) {

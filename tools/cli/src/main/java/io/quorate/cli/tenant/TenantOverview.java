@@ -72,5 +72,5 @@ record TenantOverview(
 
   /// @param now the cluster's clock
   /// @param periods the oldest first, without those of a former tenant with this name
-  record Restorable(String location, long now, List<Period> periods) {}
+  record Restorable(String location, List<String> readOptions, long now, List<Period> periods) {}
 }

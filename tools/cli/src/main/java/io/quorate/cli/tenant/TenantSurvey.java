@@ -196,7 +196,11 @@ final class TenantSurvey {
         ? null
         : archives.stream()
             .map(each ->
-                new Restorable(each.location(), each.now(), each.periods(info.getName(), since)))
+                new Restorable(
+                    each.location(),
+                    each.readOptions(),
+                    each.now(),
+                    each.periods(info.getName(), since)))
             .toList();
   }
 

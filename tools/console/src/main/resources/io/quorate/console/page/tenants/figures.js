@@ -2,9 +2,9 @@
 
 import { html } from "preact";
 import { Bar } from "quorate/cluster/archives";
-import { Name } from "quorate/cluster/fields";
+import { Name, Quota } from "quorate/cluster/fields";
 import { FindingBadge } from "quorate/cluster/findings";
-import { bytes, duration, percent, rounded } from "quorate/cluster/units";
+import { bytes, duration, rounded } from "quorate/cluster/units";
 import { Badge } from "quorate/parts";
 import "quorate/tenants/words";
 import { count, t } from "quorate/words";
@@ -30,13 +30,13 @@ export function figuresOf({ tenants, loadComplete }) {
     tenant: { value: ({ name }) => name, sign: 1, cell: ({ name }) => html`<${Name} view="tenants" name=${name} />` },
     state: { value: (row) => ranks.get(row), sign: 1, cell: stateBadges },
     size: figure(({ keyspace }) => keyspace?.bytesInUse, bytes),
-    quota: { ...figure(usedShare), cell: quota, end: false },
+    quota: { value: usedShare, sign: -1, cell: quota },
     requests: sum(({ rates }) => rates.requests, rounded),
     failures: sum(({ rates }) => rates.failures, rounded),
     p99: figure(({ load }) => load && (load.latency?.p99Micros ?? 0), (micros) => (micros ? duration(micros) : "–")),
     clients: sum(({ connections }) => connections, count),
     replicas: figure(({ replicas }) => replicas?.filter(({ up }) => up).length, (up, { replicas }) => `${up} / ${replicas.length}`, 1),
-    restorable: figure(restorableMillis, (_, { restorable }) => bars(restorable, oldest), 1),
+    restorable: { value: restorableMillis, sign: 1, cell: ({ restorable }) => (restorable ? bars(restorable, oldest) : unknown()) },
   };
 }
 
@@ -60,13 +60,8 @@ function usedShare({ keyspace }) {
   return isKnown(keyspace?.bytesInUse) ? Math.max(0, keyspace.bytesInUse / keyspace.quotaBytes) : null;
 }
 
-function quota(row) {
-  if (!(row.keyspace?.quotaBytes > 0)) {
-    return row.keyspace ? t("tenant.unlimited") : "–";
-  }
-  const share = usedShare(row);
-  const bar = isKnown(share) && html`<span class=${share > 0.8 ? "fill high" : "fill"} role="img" title=${percent(share)} style=${{ "--used": `${100 * share}%` }}></span>`;
-  return html`${bar} ${bytes(row.keyspace.quotaBytes)}`;
+function quota({ keyspace }) {
+  return !keyspace ? "–" : keyspace.quotaBytes > 0 ? Quota(keyspace) : t("tenant.unlimited");
 }
 
 /** In the archive that has the most. */

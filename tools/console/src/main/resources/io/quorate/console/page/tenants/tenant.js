@@ -1,6 +1,6 @@
 // One tenant, as in `quorate tenant show`, with graphs of the last minutes.
 
-import { html, useMemo } from "preact";
+import { html, useMemo, useState } from "preact";
 import { moment } from "quorate/cluster/archives";
 import { Facts } from "quorate/cluster/fields";
 import { Findings, Missing } from "quorate/cluster/findings";
@@ -27,6 +27,8 @@ function collect({ name, keyspace, load }, at) {
 
 export function Tenant({ name }) {
   useTitle(name);
+  // The time chosen in each archive is kept here, so that a failed request does not reset it.
+  const [times, setTimes] = useState({});
   const { value, error, at, reload } = useServer(`/api/tenant?${new URLSearchParams({ name })}`, { every: INTERVAL_MS });
   return html`<div class="page insight tenant">
     <header>
@@ -35,12 +37,14 @@ export function Tenant({ name }) {
       ${value?.tenants[0].keyspace && ["activity", "space", "keys"].map((view) => html`<a key=${view} class="button" href=${address(view, name)}>${t(`nav.${view}`)}</a>`)}
     </header>
     ${error ? html`<${Failure} error=${error} retry=${reload} />` : value ? html`<${Details} overview=${value} at=${at} />` : html`<${Loading} />`}
+    ${!error && value?.tenants[0].restorable?.map((archive) => html`<${Restore} key=${archive.location} name=${name} archive=${archive}
+      text=${times[archive.location] ?? ""} setText=${(text) => setTimes({ ...times, [archive.location]: text })} />`)}
   </div>`;
 }
 
 function Details({ overview, at }) {
   const [row] = overview.tenants;
-  const { keyspace, load, restorable } = row;
+  const { keyspace, load } = row;
   const samples = useMemo(() => collect(row, at), [at]);
   const findings = [...new Map([...row.findings, ...(overview.clusterFindings ?? [])].map((each) => [each.sentence, each])).values()];
   const hosts = Object.entries(load?.connectionsByHost ?? {}).toSorted(([, one], [, other]) => other - one);
@@ -52,8 +56,7 @@ function Details({ overview, at }) {
       ${keyspace && html`<${List} title=${t("tenant.connections")} pairs=${hosts.length > 0 || overview.loadComplete ? hosts : null} />
         <${List} title=${t("keyspace.replicas")} pairs=${row.replicas?.map((each) => [each.member, role(each)])} />`}
       <${List} title=${t("tenant.users")} pairs=${row.users.map((each) => [visibleText(each.name), access(each)])} />
-    </div>
-    ${restorable?.map((archive) => html`<${Restore} key=${archive.location} name=${row.name} archive=${archive} />`)}`;
+    </div>`;
 }
 
 function facts(row, figures) {

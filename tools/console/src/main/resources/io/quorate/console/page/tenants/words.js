@@ -33,10 +33,10 @@ Object.assign(words, {
   "tenant.connections": ["Connections by host", "各主机的连接数"],
 
   "restore.no-archive": ["no archive", "没有归档"],
-  "restore.choose": ["Choose a time", "选择时间"],
+  "restore.choose": ["Choose a time to get the command that restores it.", "选择一个时间，即可得到恢复到该时间的命令。"],
   "restore.time": ["Time (UTC)", "时间（UTC）"],
   "restore.gap": ["The archive cannot restore this tenant to that time.", "归档无法将此租户恢复到该时间。"],
   "restore.preview": ["See what would change:", "查看将发生的更改："],
   "restore.replace": ["Replace the tenant's present data:", "替换此租户的当前数据："],
-  "restore.options": ["Add your login, such as --certs-dir, and --key-file for an encrypted archive.", "请加上登录选项（如 --certs-dir）；加密归档还需要 --key-file。"],
+  "restore.options": ["Add your login, such as --certs-dir. Paths are those of the archiver's machine.", "请加上登录选项（如 --certs-dir）。路径是归档进程所在机器上的路径。"],
 });

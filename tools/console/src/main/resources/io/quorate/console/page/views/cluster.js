@@ -2,7 +2,7 @@
 
 import { html, useState } from "preact";
 import { ArchiveLegend, archiveColumns } from "quorate/cluster/archives";
-import { Name } from "quorate/cluster/fields";
+import { Name, Quota } from "quorate/cluster/fields";
 import { FindingBadge, Findings, TONES } from "quorate/cluster/findings";
 import { PlacementLegend, placementColumns, placementState } from "quorate/cluster/placement";
 import { bytes } from "quorate/cluster/units";
@@ -85,7 +85,7 @@ const replicaColumns = () => [
   { name: "role", title: t("member.role"), cell: Role },
   { name: "term", title: t("member.term"), end: true, cell: figure((member) => member.term) },
   { name: "revision", title: t("member.revision"), end: true, cell: figure((member) => count(member.revision)) },
-  { name: "behind", title: t("member.behind"), end: true, cell: figure(Behind) },
+  { name: "behind", title: t("member.behind"), end: true, cell: ({ member, problem }) => (member && !problem ? Behind(member) : "–") },
   { name: "disk", title: t("member.disk"), end: true, cell: figure((member) => bytes(member.diskBytes)) },
 ];
 
@@ -186,7 +186,7 @@ function Keyspaces({ placement, findings }) {
     { name: "state", title: t("placement.state"), cell: (row) => trouble(row) || placementState(row) },
     { name: "engine", title: t("keyspace.engine"), cell: ({ engine }) => engine },
     { name: "size", title: t("keyspace.size"), end: true, cell: ({ name, bytesInUse }) => (bytesInUse >= 0 ? html`<a href=${address("space", name)}>${bytes(bytesInUse)}</a>` : "–") },
-    { name: "quota", title: t("keyspace.quota"), end: true, cell: Quota },
+    { name: "quota", title: t("keyspace.quota"), cell: (row) => (row.quotaBytes > 0 ? Quota(row) : "–") },
     ...archiveColumns(archives),
     { name: "keys", title: t("nav.keys"), cell: ({ name }) => html`<a href=${address("keys", name)}>${t("keyspace.browse")}</a>` },
   ];
@@ -201,10 +201,6 @@ function Keyspaces({ placement, findings }) {
     ${all && html`<${Table} label=${t("cluster.keyspaces")} columns=${columns} rows=${found.slice(0, ROWS)} keyOf=${({ name }) => name} />`}
     ${found.length > ROWS && html`<p class="soft">${t("keyspace.more", { n: count(found.length - ROWS) })}</p>`}
   </section>`;
-}
-
-function Quota({ bytesInUse, quotaBytes = -1 }) {
-  return quotaBytes < 0 ? "–" : html`<meter min="0" max="1" high="0.8" value=${bytesInUse / quotaBytes}></meter> ${bytes(quotaBytes)}`;
 }
 
 function Events() {
