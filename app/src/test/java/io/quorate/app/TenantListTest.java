@@ -44,6 +44,8 @@ class TenantListTest {
               "1 (1 from 127.0.0.1)",
               "1970-01-01T00:00:05Z to 1970-01-01T00:00:09Z in /archive")
           .containsOnlyOnce("Restorable:");
+      assertThat(run("top --once --keyspace blue --command-timeout 30s").result())
+          .doesNotContain("Placement");
       assertThat(run("tenant list --json").result())
           .contains("\"connections\" : 1", "\"loadComplete\" : true");
       assertThat(anonymous("tenant list --user ann:secret").code()).isOne();

@@ -95,7 +95,8 @@ final class TenantSurvey {
 
   /// @param keyspace empty for all
   private TenantOverview complete(EtcdClient client, ClusterActivity activity, String keyspace) {
-    attempt("replicas", () -> addPlacement(client.keyspaceAdmin().placement(keyspace)));
+    // A request that names the keyspace would count as its load.
+    attempt("replicas", () -> addPlacement(client.keyspaceAdmin().placement()));
     attempt(
         "findings",
         () ->

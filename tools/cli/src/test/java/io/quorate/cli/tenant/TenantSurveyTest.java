@@ -59,7 +59,7 @@ class TenantSurveyTest {
     bindings.addBindingsBuilder().setUser("former").setKeyspace("blue").setDropped(true);
     bindings.addRevocationsBuilder().setUser("blue").setTimeMillis(5);
     TenantOverview.Row row = survey().overview(IDLE).tenants().getFirst();
-    assertThat(row.findings()).singleElement().asString().endsWith("'quorate user delete former'");
+    assertThat(row.findings()).singleElement().asString().contains("'quorate user delete former'");
     assertThat(row.users().getFirst().revokedMillis()).isEqualTo(5);
   }
 

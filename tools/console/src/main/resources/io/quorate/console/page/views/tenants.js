@@ -1,6 +1,6 @@
 // All tenants of a cluster, as in `quorate tenant list`.
 
-import { html, useMemo, useState } from "preact";
+import { html, useEffect, useMemo, useState } from "preact";
 import { Findings, Missing } from "quorate/cluster/findings";
 import { Age, Badge, Button, Empty, Failure, Loading, Table, useTitle } from "quorate/parts";
 import { go } from "quorate/route";
@@ -10,7 +10,7 @@ import { Tenant } from "quorate/tenants/tenant";
 import { count, t } from "quorate/words";
 
 const INTERVAL_MS = 5000;
-/** Further rows are drawn on request. Sorting and searching always cover all. */
+/** The rows of a page. Sorting and searching cover all pages. */
 const ROWS = 100;
 
 /** The path of the address is a tenant, or empty for all. */
@@ -44,15 +44,20 @@ function Tenants({ query }) {
   </div>`;
 }
 
-/** The address has the order, so the way back from a tenant keeps it. */
+/** The address has the order and the page, so the way back from a tenant keeps them. */
 function Rows({ overview, text, query }) {
-  const [showsAll, showAll] = useState(false);
   const figures = useMemo(() => figuresOf(overview), [overview]);
   const sort = Object.hasOwn(figures, query.get("sort")) ? query.get("sort") : "state";
   const isReversed = query.has("reverse");
   const sign = isReversed ? -figures[sort].sign : figures[sort].sign;
   const found = overview.tenants.filter((row) => [row, ...row.users].some(({ name }) => name.toLowerCase().includes(text)));
-  const rows = sorted(found, figures[sort].value, sign).slice(0, showsAll ? Infinity : ROWS);
+  const pages = Math.ceil(found.length / ROWS);
+  const page = Math.max(1, Math.min(pages, parseInt(query.get("page")) || 1));
+  const turn = (step) => go("tenants", "", { ...Object.fromEntries(query), page: page + step });
+  useEffect(() => {
+    document.querySelector(".tenants .scroll")?.scrollTo({ top: 0 });
+  }, [query]);
+  const rows = sorted(found, figures[sort].value, sign).slice((page - 1) * ROWS, page * ROWS);
   const columns = Object.entries(figures).map(([name, figure]) => ({
     ...figure,
     name,
@@ -61,5 +66,9 @@ function Rows({ overview, text, query }) {
   }));
   return rows.length === 0 ? html`<p class="panel-empty">${t("tenant.no-match")}</p>` : html`
     <${Table} label=${t("nav.tenants")} columns=${columns} rows=${rows} keyOf=${({ name }) => name} />
-    ${found.length > ROWS && html`<${Button} onClick=${() => showAll(!showsAll)}>${t("activity.rows", { n: count(showsAll ? ROWS : found.length) })}<//>`}`;
+    ${pages > 1 && html`<div class="pager">
+      <${Button} icon="previous" label=${t("tenant.previous")} disabled=${page === 1} onClick=${() => turn(-1)} />
+      <span role="status">${t("tenant.page", { page, pages })}</span>
+      <${Button} icon="next" label=${t("tenant.next")} disabled=${page === pages} onClick=${() => turn(1)} />
+    </div>`}`;
 }
