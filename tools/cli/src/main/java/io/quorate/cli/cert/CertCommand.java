@@ -7,6 +7,7 @@ import io.quorate.cli.ConnectionFlags;
 import io.quorate.cli.OutputFlags;
 import io.quorate.cli.Subcommand;
 import io.quorate.net.tls.CertsLayout;
+import io.quorate.server.cluster.user.TenantClaim;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -187,7 +188,7 @@ public final class CertCommand extends CommandGroup {
       requireUtf8(user, "choose another name");
       CertsDir certs = new CertsDir(requireValid(folder::get), lifetime());
       Path own = requireValid(() -> certs.userFolder(user));
-      if (certs.userCertificate(user).filter(CertificateReport::isOfTenant).isPresent()) {
+      if (certs.userCertificate(user).flatMap(TenantClaim::in).isPresent()) {
         throw new CommandFailedException(
             own + " belongs to a tenant: 'quorate tenant revoke' can issue a new certificate");
       }

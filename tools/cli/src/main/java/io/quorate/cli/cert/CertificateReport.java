@@ -49,10 +49,6 @@ record CertificateReport(List<Entry> certificates) {
     return new CertificateReport(entries);
   }
 
-  static boolean isOfTenant(X509Certificate certificate) {
-    return names(certificate).stream().anyMatch(name -> name.startsWith("urn:quorate:tenant:"));
-  }
-
   private static List<String> names(X509Certificate certificate) {
     try {
       return Stream.ofNullable(certificate.getSubjectAlternativeNames())

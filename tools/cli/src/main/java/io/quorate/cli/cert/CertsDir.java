@@ -24,7 +24,7 @@ import org.bouncycastle.asn1.x509.GeneralName;
 public final class CertsDir {
   static final Duration LIFETIME = Duration.ofDays(365);
 
-  /// An authority outlasts the certificates that are signed with it at first by this much.
+  /// A new or renewed authority lasts this much longer than the other certificates.
   static final Duration AUTHORITY_RESERVE = LIFETIME.multipliedBy(9);
 
   /// Certificates begin this much earlier, for machines whose clocks are behind.
@@ -102,11 +102,6 @@ public final class CertsDir {
 
   public KeyPairFiles userFiles(String user) {
     return top.user(user).client();
-  }
-
-  /// The arguments with which a command connects as this user.
-  public List<String> connectionFlags(String user) {
-    return List.of("--certs-dir", userFolder(user).toString());
   }
 
   /// The present certificate of a user, which may have expired.
