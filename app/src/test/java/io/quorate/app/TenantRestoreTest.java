@@ -9,7 +9,6 @@ import io.quorate.api.keyspace.KeyspaceInfo;
 import io.quorate.api.keyspace.RestorePlan;
 import io.quorate.api.keyspace.TenantIdentity;
 import io.quorate.api.keyspace.UpdateKeyspaceRequest;
-/// Saved data belong to a tenant's identity, and not to its name.
 import io.quorate.archive.store.Cipher;
 import io.quorate.archive.store.DirectoryStore;
 import io.quorate.archive.write.Archiver;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Saved data belong to a tenant's identity, and not to its name.
 class TenantRestoreTest {
   @TempDir private Path folder;
   private ArchivedServer server;
