@@ -95,7 +95,7 @@ class ArchiveCommandsTest {
         "the report of the archiver",
         () ->
             Optional.of(server.ask(0, "keyspace drop red --dry-run"))
-                .filter(effects -> effects.contains("archive has it as it was")));
+                .filter(effects -> effects.contains("has keyspace red as of")));
     server.ask(0, "keyspace drop red");
     server.awaitPoint();
     server.stopArchivers();

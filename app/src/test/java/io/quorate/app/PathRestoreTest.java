@@ -215,7 +215,7 @@ class PathRestoreTest {
     assertRefused(RESTORE.replace("all.db", "old.db"), "--allow-doubtful");
 
     server.ask(0, "keyspace update zookeeper --quota-bytes 500000");
-    assertRefused(RESTORE, "--quota-bytes");
+    assertRefused(RESTORE, "--quota SIZE");
 
     for (String line : List.of("user add root:root", "user add app:app", "auth enable")) {
       server.ask(0, line);

@@ -1,14 +1,10 @@
 package io.quorate.cli.keyspace;
 
-import io.quorate.api.archive.ArchivesGrpc;
-import io.quorate.api.archive.ListArchivesRequest;
-import io.quorate.api.archive.ListArchivesResponse;
-import io.quorate.bytes.DurationText;
 import io.quorate.cli.ClusterCommand;
 import io.quorate.cli.Confirmation;
+import io.quorate.cli.archive.KeptData;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.UserBinding;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -69,26 +65,8 @@ final class DropCommand extends ClusterCommand {
       effects.add(
           "Transactions that are prepared in it may take effect only in their other keyspaces.");
     }
-    effects.addAll(archives(client));
+    effects.addAll(KeptData.of(client, keyspace).sentences());
     return effects;
-  }
-
-  private List<String> archives(EtcdClient client) {
-    ListArchivesResponse all =
-        client.call(ArchivesGrpc.getListMethod(), ListArchivesRequest.getDefaultInstance());
-    List<String> lines =
-        all.getArchivesList().stream()
-            .filter(archive ->
-                archive.getCoverage().getSpansList().stream()
-                    .anyMatch(
-                        span -> span.getKeyspace().equals(keyspace) && span.getToMillis() == 0))
-            .map(archive ->
-                "The archive %s has it as it was %s ago."
-                    .formatted(
-                        archive.getLocation(),
-                        DurationText.of(Duration.ofMillis(archive.getAgeMillis()))))
-            .toList();
-    return lines.isEmpty() ? List.of("No archive has its recent data.") : lines;
   }
 
   @Override
