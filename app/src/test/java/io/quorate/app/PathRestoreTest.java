@@ -104,6 +104,9 @@ class PathRestoreTest {
     client.getChildren("/kafka", watcher);
 
     String restore = RESTORE.replace("@all.db", ARCHIVE) + " --at " + before;
+    assertThat(server.ask(0, restore + " --dry-run"))
+        .containsPattern("/kafka/ +2 +1 +1")
+        .contains("Znodes that would return: 2, change: 2, vanish: 1");
     server.ask(0, restore + " --json");
 
     assertThat(counts()).containsExactly(2, 2, 1, 0, 1);

@@ -75,6 +75,7 @@ public final class ServerDefectRun implements DefectSimulation {
   private static final String ARCHIVES = "archives";
 
   private static final String ABSENT_TENANT = "absent-tenant";
+  private static final String REMOVED_TENANTS = "removed-tenants";
   private static final String WRONG_CLOCK = "wrong-clock";
   private static final String IDLE_TENANT = "idle-tenant";
   private static final String TROUBLED_STORE = "troubled-store";
@@ -177,6 +178,9 @@ public final class ServerDefectRun implements DefectSimulation {
     }
     if (name.equals(ABSENT_TENANT)) {
       return seed -> brokenRule(() -> RandomArchives.simulateAbsentTenant(seed, engine));
+    }
+    if (name.equals(REMOVED_TENANTS)) {
+      return seed -> brokenRule(() -> RandomArchives.simulateRemovedTenants(seed, engine));
     }
     if (name.equals(TROUBLED_STORE)) {
       return seed -> brokenRule(() -> RandomArchives.simulateTroubledStore(seed, engine));
