@@ -2,6 +2,7 @@ package io.quorate.cli.keyspace;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quorate.bytes.ControlCharacters;
+import io.quorate.cli.Confirmation;
 import io.quorate.cli.Table;
 import io.quorate.cli.archive.ChosenPoint;
 import io.quorate.server.service.backup.KeyDifferences;
@@ -87,6 +88,6 @@ record RestorePreview(
     if (target != null) {
       target.printSettings(out);
     }
-    out.println("Dry run: nothing was changed.");
+    out.println(Confirmation.UNCHANGED);
   }
 }
