@@ -57,7 +57,10 @@ public final class MoveLeaderCommand extends KeyspaceRequestCommand {
   private static boolean leads(EtcdClient client) {
     try {
       return client.status().leads();
-    } catch (EtcdException _) {
+    } catch (EtcdException e) {
+      if (e.failure().code().equals("NOT_FOUND")) {
+        throw e;
+      }
       return false; // another endpoint may be the leader
     }
   }
