@@ -32,7 +32,7 @@ class TenantListTest {
       List.of("user add root:secret", "user add ann:secret", "auth enable")
           .forEach(line -> anonymous(line).result());
       createWithArchiveOfFormerTenant(root);
-      assertThat(run("tenant list").result()).containsPattern("blue +NO USER");
+      assertThat(run("tenant list").result()).containsPattern("blue +NO USER.* to \\w+ ago\n");
 
       root.keyspaceAdmin().bindUser("ann", "blue");
       ann.put(Bytes.utf8("k"), Bytes.EMPTY).orElseThrow();

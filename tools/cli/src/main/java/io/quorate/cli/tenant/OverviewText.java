@@ -63,7 +63,7 @@ record OverviewText(TenantOverview overview, PrintWriter out) {
             known(row.load(), this::connections),
             known(
                 row.replicas(), all -> all.stream().filter(Replica::up).count() + "/" + all.size()),
-            known(row.restorable(), OverviewText::newestPeriod));
+            known(row.restorable(), OverviewText::restorableRange));
       }
     }
     table.print(out);
@@ -188,21 +188,26 @@ record OverviewText(TenantOverview overview, PrintWriter out) {
     return replica.member() + (replica.leader() ? " (leader)" : "");
   }
 
-  private static String newestPeriod(List<Restorable> archives) {
+  /// Of the archive with the newest point.
+  private static String restorableRange(List<Restorable> archives) {
     if (archives.isEmpty()) {
       return "no archive";
     }
-    long now = archives.getFirst().now();
     return archives.stream()
-        .flatMap(each -> each.periods().stream())
-        .max(Comparator.comparingLong(Period::to))
-        .map(period -> "%s to %s ago".formatted(age(now - period.from()), age(now - period.to())))
+        .filter(each -> !each.periods().isEmpty())
+        .max(Comparator.comparingLong(each -> each.periods().getLast().to()))
+        .map(each ->
+            "%s to %s ago%s"
+                .formatted(
+                    age(each.now() - each.periods().getFirst().from()),
+                    age(each.now() - each.periods().getLast().to()),
+                    each.periods().size() > 1 ? ", with gaps" : ""))
         .orElse("no point");
   }
 
   private static List<String> periods(@Nullable List<Restorable> archives) {
     if (archives == null || archives.isEmpty()) {
-      return List.of(known(archives, OverviewText::newestPeriod));
+      return List.of(known(archives, OverviewText::restorableRange));
     }
     List<String> lines = new ArrayList<>();
     for (Restorable archive : archives) {
