@@ -192,10 +192,6 @@
 # instead of default.
 #listen-keyspace-urls: ''
 
-# The folder of 'quorate cert init', or this member's folder in it. Enables mTLS on both ports and
-# --initial-auth. Addresses default to https at this server's host in --initial-cluster.
-#certs-dir: ''
-
 # A new cluster enables authentication before it is ready. The user root has no password, and logs
 # in with a client certificate.
 #initial-auth: false
@@ -213,7 +209,7 @@
 #zone: ''
 
 # Allowed clock drift for lease reads in percent; 0 disables them. Must be the same on all servers.
-#lease-drift-percent: 0
+#quorate-lease-drift-percent: 0
 
 # By how much revisions are increased after --force-new-cluster, and when the cluster continues
 # from older copies of its disks. Older revisions count as compacted.
@@ -221,19 +217,19 @@
 
 # Preference of this server as a leader. A leader with a lower priority transfers its leadership to
 # this server.
-#leader-priority: 0
+#quorate-leader-priority: 0
 
 # Requests that a keyspace may always have in progress while others are active. 0 holds no request
 # back.
-#keyspace-window: 32
+#quorate-keyspace-window: 32
 
 # Speed limit for fetching snapshots from other servers, for all keyspaces together, in MiB per
 # second.
-#fetch-mib-per-second: 128
+#quorate-fetch-mib-per-second: 128
 
 # Removes an alarm when its cause is gone. Otherwise, as in etcd, it stays until 'etcdctl alarm
 # disarm'.
-#disarm-alarms: false
+#quorate-disarm-alarms: false
 
 # Where logins and administrative changes are logged: a file, stderr or stdout. Off if empty.
 #audit-log: ''
@@ -325,8 +321,7 @@
 #  # Private key of --cert-file, in PEM format.
 #  key-file: ''
 
-#  # The common name of a client's certificate is its user. Needs --trusted-ca-file, which makes
-#  # certificates mandatory.
+#  # Requires a certificate from every client. --trusted-ca-file has the same effect.
 #  client-cert-auth: false
 
 #  # Allowed host names in client certificates.

@@ -9,8 +9,6 @@ module io.quorate.cli {
   requires transitive tools.jackson.databind;
   requires ch.qos.logback.classic;
   requires com.fasterxml.jackson.annotation;
-  requires org.bouncycastle.pkix;
-  requires org.bouncycastle.provider;
   requires org.slf4j;
   requires org.yaml.snakeyaml;
 
@@ -24,8 +22,6 @@ module io.quorate.cli {
   exports io.quorate.cli.activity to
       io.quorate.app;
   exports io.quorate.cli.archive to
-      io.quorate.app;
-  exports io.quorate.cli.cert to
       io.quorate.app;
   exports io.quorate.cli.keys to
       io.quorate.app;
@@ -59,9 +55,6 @@ module io.quorate.cli {
       info.picocli,
       tools.jackson.databind;
   opens io.quorate.cli.archive to
-      info.picocli,
-      tools.jackson.databind;
-  opens io.quorate.cli.cert to
       info.picocli,
       tools.jackson.databind;
   opens io.quorate.cli.keys to

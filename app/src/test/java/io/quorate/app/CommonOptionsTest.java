@@ -35,7 +35,7 @@ class CommonOptionsTest {
         .filter(name -> !name.equals("gateway start"));
   }
 
-  static Stream<CommandLine> withDescendants(CommandLine command) {
+  private static Stream<CommandLine> withDescendants(CommandLine command) {
     return Stream.concat(
         Stream.of(command),
         command.getSubcommands().values().stream().flatMap(CommonOptionsTest::withDescendants));

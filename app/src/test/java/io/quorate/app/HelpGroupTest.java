@@ -3,6 +3,7 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -12,8 +13,7 @@ class HelpGroupTest {
     List<String> visible =
         QuorateCommand.commandLine().getSubcommands().entrySet().stream()
             .filter(each -> !each.getValue().getCommandSpec().usageMessage().hidden())
-            .map(each -> each.getValue().getCommandName())
-            .distinct()
+            .map(Map.Entry::getKey)
             .toList();
 
     assertThat(Stream.of(HelpGroup.values()).flatMap(group -> group.commands().stream()))

@@ -1,7 +1,6 @@
 package io.quorate.app.backup;
 
 import io.quorate.backup.EtcdBackup;
-import io.quorate.bytes.SizeText;
 import io.quorate.cli.Table;
 import io.quorate.cli.keyspace.OriginReport;
 import java.io.IOException;
@@ -90,7 +89,7 @@ public record BackupReport(
         "%,d".formatted(versions),
         "%,d".formatted(leases),
         "%,d".formatted(users),
-        SizeText.of(bytes));
+        "%,d".formatted(bytes));
     table.print(out);
     if (!keyspaces.isEmpty()) {
       Table further = new Table("FURTHER KEYSPACE", "REVISION", "KEYS", "VERSIONS", "LEASES");

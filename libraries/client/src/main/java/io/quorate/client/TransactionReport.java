@@ -55,9 +55,7 @@ public record TransactionReport(
     return unreachable;
   }
 
-  /// Converts the response of a server.
-  @API(status = API.Status.INTERNAL)
-  public static TransactionReport of(ListResponse response) {
+  static TransactionReport of(ListResponse response) {
     return new TransactionReport(
         response.getTransactionsList().stream()
             .map(each ->

@@ -171,7 +171,7 @@ public final class EtcdServer implements AutoCloseable {
             accounts,
             StoreOptions.ofProcess(),
             logWriters);
-    ServerMachine machine = new ServerMachine(options, handle, files, tls);
+    ServerMachine machine = new ServerMachine(options, handle, files, tls.all());
     core.members().watch(machine);
     this.inquiry =
         new MemberInquiry(
@@ -232,7 +232,6 @@ public final class EtcdServer implements AutoCloseable {
                 live.events(),
                 alarms,
                 logSize::bytes,
-                ports.limit(),
                 new Logins(options.logins().bcryptCost(), tokens, workers.passwords()),
                 workers);
     try {

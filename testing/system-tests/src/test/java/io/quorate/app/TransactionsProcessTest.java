@@ -335,9 +335,7 @@ class TransactionsProcessTest {
 
   private void assertFails(List<String> arguments, String words) {
     assertThat(txn(arguments.toArray(String[]::new))).isOne();
-    assertThat(err.toString().replaceFirst("^This aborts .*\n", ""))
-        .contains(words)
-        .hasLineCount(1);
+    assertThat(err.toString()).contains(words).hasLineCount(1);
     assertThat(out.toString()).isEmpty();
   }
 

@@ -185,13 +185,7 @@ public abstract class Subcommand implements Callable<Integer> {
 
   /// The error of a command that only has others below it.
   protected final ParameterException missingCommand() {
-    String names =
-        String.join(
-            ", ",
-            spec.subcommands().values().stream()
-                .map(CommandLine::getCommandName)
-                .distinct()
-                .toList());
+    String names = String.join(", ", spec.subcommands().keySet());
     return usageError("missing command: " + names.replaceFirst(", ([^,]*)$", " or $1"));
   }
 

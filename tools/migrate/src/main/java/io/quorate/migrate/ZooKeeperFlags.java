@@ -104,12 +104,9 @@ final class ZooKeeperFlags {
   }
 
   /// @throws IllegalArgumentException if an address is not valid
-  Ensemble target(Optional<Path> certsDir) {
+  Ensemble target() {
     return ensemble(
-        "--to-zookeeper",
-        target,
-        tls(targetAuthorities, targetCertificate, targetKey).orFilesOf(certsDir),
-        targetJaas);
+        "--to-zookeeper", target, tls(targetAuthorities, targetCertificate, targetKey), targetJaas);
   }
 
   private static Access tls(

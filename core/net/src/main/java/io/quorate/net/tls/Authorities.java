@@ -169,7 +169,7 @@ final class Authorities implements X509TrustManager {
     }
   }
 
-  static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {
+  private static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {
     try {
       certificate.verify(issuer.getPublicKey());
       return true;

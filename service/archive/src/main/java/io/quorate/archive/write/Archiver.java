@@ -10,7 +10,6 @@ import io.quorate.archive.store.MissingKeyException;
 import io.quorate.archive.store.ObjectStore;
 import io.quorate.archive.store.StoreProbe;
 import io.quorate.archive.store.StoreRefusedException;
-import io.quorate.bytes.DurationText;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import java.io.IOException;
@@ -34,9 +33,7 @@ public final class Archiver {
   private static final Duration RETRY_PAUSE_MAX = Duration.ofSeconds(10);
 
   /// @param retention how far back restores can go; empty keeps the period of the archive
-  /// @param readOptions the words of a command line with which a restore opens the archive
-  public record Options(
-      Duration interval, Optional<Duration> retention, List<String> readOptions) {}
+  public record Options(Duration interval, Optional<Duration> retention) {}
 
   /// Is asked before each point, so that a rotated key is used without a restart.
   public interface Keys {
@@ -276,7 +273,7 @@ public final class Archiver {
       boolean isAhead =
           point.time().isAfter(host.now().plus(PointWriter.CLOCK_DIFFERENCE_MAX.multipliedBy(2)));
       String problem = points.problem();
-      reporter.report(point, points.endedSpans(), points.terms(), problem, isAhead);
+      reporter.report(point, points.endedSpans(), problem, isAhead);
       if (!problem.isEmpty()) {
         enter("stores points, but has a problem: " + problem);
         return;
@@ -290,7 +287,7 @@ public final class Archiver {
                       points.timeline().id(),
                       point.source().cluster(),
                       store.location(),
-                      DurationText.exact(point.retention().orElseThrow())));
+                      RetentionPeriod.text(point.retention().orElseThrow())));
     } catch (EtcdException e) {
       enter("stores points, but cannot tell the cluster: " + e.getMessage());
     }

@@ -1,6 +1,5 @@
 package io.quorate.server.flags;
 
-import io.quorate.bytes.DurationText;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -34,9 +33,9 @@ public sealed interface AutoCompaction {
         number
             .filter(hours -> hours <= Duration.ofNanos(Long.MAX_VALUE).toHours())
             .map(Duration::ofHours)
-            .or(() -> DurationText.tryParse(retention))
+            .or(() -> GoDuration.parse(retention))
             .filter(found -> !found.isNegative())
-            .orElseThrow(() -> invalid(retention, "a number of hours, or " + DurationText.FORM));
+            .orElseThrow(() -> invalid(retention, "a number of hours, or " + GoDuration.FORM));
     return period.isZero() ? new Off() : new Periodic(period);
   }
 

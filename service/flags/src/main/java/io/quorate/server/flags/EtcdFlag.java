@@ -257,7 +257,7 @@ public enum EtcdFlag {
       SECURITY,
       bool(),
       "false",
-      "The common name of a client's certificate is its user. Needs --trusted-ca-file, which makes certificates mandatory."),
+      "Requires a certificate from every client. --trusted-ca-file has the same effect."),
   CLIENT_CERT_FILE(
       SECURITY,
       text(),
@@ -528,13 +528,6 @@ public enum EtcdFlag {
       "",
       "More addresses for clients, as KEYSPACE=URL. Requests to such an address use that keyspace"
           + " instead of default."),
-  CERTS_DIR(
-      OWN,
-      text(),
-      "",
-      "The folder of 'quorate cert init', or this member's folder in it. Enables mTLS on both ports"
-          + " and --initial-auth. Addresses default to https at this server's host in"
-          + " --initial-cluster."),
   INITIAL_AUTH(
       OWN,
       bool(),
@@ -559,7 +552,7 @@ public enum EtcdFlag {
       "",
       "Failure domain of this server, such as a rack or an availability zone. The replicas of a"
           + " keyspace are placed in different zones."),
-  LEASE_DRIFT_PERCENT(
+  QUORATE_LEASE_DRIFT_PERCENT(
       OWN,
       integer(0, 50),
       "0",
@@ -570,34 +563,29 @@ public enum EtcdFlag {
       integer(0, 1L << 61),
       "1000000000",
       "By how much revisions are increased after --force-new-cluster, and when the cluster continues from older copies of its disks. Older revisions count as compacted."),
-  LEADER_PRIORITY(
+  QUORATE_LEADER_PRIORITY(
       OWN,
       integer(0, 100),
       "0",
       "Preference of this server as a leader. A leader with a lower priority transfers its"
           + " leadership to this server."),
-  KEYSPACE_WINDOW(
+  QUORATE_KEYSPACE_WINDOW(
       OWN,
       integer(0, 100_000),
       "32",
       "Requests that a keyspace may always have in progress while others are active. 0 holds no request back."),
-  FETCH_MIB_PER_SECOND(
+  QUORATE_FETCH_MIB_PER_SECOND(
       OWN,
       integer(1, 100_000),
       "128",
       "Speed limit for fetching snapshots from other servers, for all keyspaces together, in MiB"
           + " per second."),
-  DISARM_ALARMS(
+  QUORATE_DISARM_ALARMS(
       OWN,
       bool(),
       "false",
       "Removes an alarm when its cause is gone. Otherwise, as in etcd, it stays until 'etcdctl"
           + " alarm disarm'."),
-  QUORATE_LEASE_DRIFT_PERCENT(LEASE_DRIFT_PERCENT),
-  QUORATE_LEADER_PRIORITY(LEADER_PRIORITY),
-  QUORATE_KEYSPACE_WINDOW(KEYSPACE_WINDOW),
-  QUORATE_FETCH_MIB_PER_SECOND(FETCH_MIB_PER_SECOND),
-  QUORATE_DISARM_ALARMS(DISARM_ALARMS),
   AUDIT_LOG(
       OWN,
       text(),
@@ -734,7 +722,7 @@ public enum EtcdFlag {
     this(group, type, defaultText, help, support, Optional.empty(), Optional.empty());
   }
 
-  /// The former name of a flag.
+  /// A flag that etcd 3.6 has renamed but still accepts.
   EtcdFlag(EtcdFlag successor) {
     this(
         successor.group,

@@ -1,6 +1,5 @@
 package io.quorate.server.flags;
 
-import io.quorate.bytes.DurationText;
 import io.quorate.net.HostPort;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -134,12 +133,12 @@ sealed interface FlagType {
   record DurationValue() implements FlagType {
     @Override
     public Optional<Duration> read(String text) {
-      return DurationText.tryParse(text).filter(duration -> !duration.isNegative());
+      return GoDuration.parse(text).filter(duration -> !duration.isNegative());
     }
 
     @Override
     public String allowed() {
-      return DurationText.FORM;
+      return GoDuration.FORM;
     }
   }
 

@@ -1,6 +1,5 @@
 package io.quorate.server.flags;
 
-import io.quorate.bytes.DurationText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,9 +106,9 @@ public record LoginOptions(
         options.getOrDefault("sign-method", ""),
         file(options, "pub-key"),
         file(options, "priv-key"),
-        DurationText.tryParse(lifetime.isEmpty() ? "5m" : lifetime)
+        GoDuration.parse(lifetime.isEmpty() ? "5m" : lifetime)
             .filter(Duration::isPositive)
-            .orElseThrow(() -> invalid(text, "ttl must be " + DurationText.FORM)));
+            .orElseThrow(() -> invalid(text, "ttl must be " + GoDuration.FORM)));
   }
 
   private static Optional<Path> file(Map<String, String> options, String name) {

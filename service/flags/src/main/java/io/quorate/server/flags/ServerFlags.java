@@ -1,6 +1,5 @@
 package io.quorate.server.flags;
 
-import io.quorate.bytes.DurationText;
 import io.quorate.net.tls.KeyPairFiles;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -70,7 +69,7 @@ public final class ServerFlags {
   }
 
   Duration duration(EtcdFlag flag) {
-    return DurationText.tryParse(text(flag)).orElseThrow();
+    return GoDuration.parse(text(flag)).orElseThrow();
   }
 
   List<String> list(EtcdFlag flag) {

@@ -18,8 +18,6 @@ import java.util.regex.Pattern;
 ///   `--engine`
 /// @param settings without the number of replicas, which the placement has
 /// @param isRestoring whether the keyspace refuses clients until a backup is loaded into it
-/// @param resumptions how often a suspension has ended. A member that was behind learns from it of
-///   a suspension that it never saw
 public record KeyspaceEntry(
     String name,
     long group,
@@ -28,8 +26,7 @@ public record KeyspaceEntry(
     EngineName engine,
     TaggedSettings settings,
     Placement placement,
-    boolean isRestoring,
-    long resumptions) {
+    boolean isRestoring) {
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9._-]{0,62}[a-z0-9])?");
 
   /// The keyspace of calls that name none. Every cluster has it.
@@ -89,19 +86,6 @@ public record KeyspaceEntry(
     if (settings.quota().isEmpty() && !name.equals(DEFAULT)) {
       settings = settings.withQuota(Quota.DEFAULT);
     }
-  }
-
-  /// A keyspace that was never resumed.
-  public KeyspaceEntry(
-      String name,
-      long group,
-      Kind kind,
-      Configuration founders,
-      EngineName engine,
-      TaggedSettings settings,
-      Placement placement,
-      boolean isRestoring) {
-    this(name, group, kind, founders, engine, settings, placement, isRestoring, 0);
   }
 
   /// A keyspace on every member, whose only limit is its quota.
@@ -198,33 +182,28 @@ public record KeyspaceEntry(
         isInitial() ? flags.engine : engine,
         settings.withQuota(settings.quota().orElse(flags.quota)),
         placement,
-        isRestoring,
-        resumptions);
+        isRestoring);
   }
 
   /// Changes the settings that `change` names.
   public KeyspaceEntry updated(TaggedSettings change) {
-    TaggedSettings next = settings.after(change.withoutReplicas());
     return new KeyspaceEntry(
         name,
         group,
         kind,
         founders,
         engine,
-        next,
+        settings.after(change.withoutReplicas()),
         placement.withReplicas(change.replicas().orElse(placement.replicas())),
-        isRestoring,
-        settings.isSuspended() && !next.isSuspended() ? resumptions + 1 : resumptions);
+        isRestoring);
   }
 
   KeyspaceEntry withRestoring(boolean changed) {
-    return new KeyspaceEntry(
-        name, group, kind, founders, engine, settings, placement, changed, resumptions);
+    return new KeyspaceEntry(name, group, kind, founders, engine, settings, placement, changed);
   }
 
   public KeyspaceEntry withPlacement(Placement changed) {
-    return new KeyspaceEntry(
-        name, group, kind, founders, engine, settings, changed, isRestoring, resumptions);
+    return new KeyspaceEntry(name, group, kind, founders, engine, settings, changed, isRestoring);
   }
 
   /// Whether the formats of release 0.4 cannot hold this entry.

@@ -10,7 +10,6 @@ import io.quorate.server.base.visit.Visit;
 import io.quorate.server.base.visit.VisitQueue;
 import io.quorate.server.keyspace.lease.LeaseKeeper;
 import io.quorate.server.keyspace.lease.LeaseTime;
-import io.quorate.server.keyspace.lease.Suspension;
 import io.quorate.store.KvGroup;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +42,6 @@ public final class KeyspaceLeases {
   KeyspaceLeases(
       KvGroup keys,
       LeaseCounters counts,
-      Suspension suspension,
       VisitQueue visits,
       LongSupplier now,
       Executor nodeThread) {
@@ -51,7 +49,7 @@ public final class KeyspaceLeases {
     this.counts = counts;
     this.keeper =
         new LeaseKeeper(
-            new GroupLeases(keys, counts, () -> sessionsEndInParts.getAsBoolean(), suspension),
+            new GroupLeases(keys, counts, () -> sessionsEndInParts.getAsBoolean()),
             now,
             keys.group().origin());
     this.nodeThread = nodeThread;

@@ -10,7 +10,6 @@ import io.quorate.server.call.auth.Identities;
 import io.quorate.server.call.auth.Logins;
 import io.quorate.server.call.auth.Tokens;
 import io.quorate.server.cluster.AuthState;
-import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.KeyspaceEntry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +20,6 @@ public final class TestCalls {
   public static final Identities IDENTITIES =
       new Identities(
           () -> new Authorization(AuthState.INITIAL),
-          () -> Catalogue.INITIAL,
           new Logins(4, new Tokens.None(), Runnable::run));
 
   /// Of an anonymous client of the default keyspace.

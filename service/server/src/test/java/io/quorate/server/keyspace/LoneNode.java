@@ -46,7 +46,6 @@ public final class LoneNode {
             quota),
         new KeyspaceMemory(new MemoryAccounts(MemoryTable.ofHeap(1L << 30)), StoreOptions.DEFAULT),
         new KeyspaceVisits(node::now),
-        _ -> {},
         node.handle().loop());
   }
 }

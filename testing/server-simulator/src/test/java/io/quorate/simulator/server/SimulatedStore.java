@@ -36,10 +36,6 @@ final class SimulatedStore implements ObjectStore {
     return objects.values().stream().mapToLong(Bytes::length).sum();
   }
 
-  boolean has(String name) {
-    return objects.containsKey(name);
-  }
-
   void deleteAll() {
     objects.clear();
   }

@@ -1,7 +1,6 @@
 package io.quorate.bench.experiment;
 
 import io.quorate.bench.load.Quantiles;
-import io.quorate.cli.InUnit;
 import io.quorate.cli.Subcommand;
 import io.quorate.cli.Table;
 import io.quorate.cli.process.Quorate;
@@ -47,7 +46,6 @@ public final class CoordinatorCrashCommand extends Subcommand {
   @Option(
       names = "--downtime",
       paramLabel = "SECONDS",
-      preprocessor = InUnit.Seconds.class,
       description = "Time until the killed server restarts (default: ${DEFAULT-VALUE}).")
   private int downtimeSeconds = 10;
 

@@ -1,7 +1,6 @@
 package io.quorate.bench.experiment;
 
 import io.quorate.bytes.Bytes;
-import io.quorate.cli.InUnit;
 import io.quorate.cli.Subcommand;
 import io.quorate.cli.Table;
 import io.quorate.cli.process.Quorate;
@@ -51,7 +50,6 @@ public final class GroupsCommand extends Subcommand {
 
   @Option(
       names = "--seconds",
-      preprocessor = InUnit.Seconds.class,
       paramLabel = "N",
       description = "Duration of the measurement (default: ${DEFAULT-VALUE}).")
   private int seconds = 20;

@@ -1,6 +1,5 @@
 package io.quorate.bench.experiment;
 
-import io.quorate.cli.InUnit;
 import io.quorate.cli.MetricsPage;
 import io.quorate.cli.Subcommand;
 import io.quorate.cli.Table;
@@ -50,7 +49,6 @@ public final class TransferCommand extends Subcommand {
 
   @Option(
       names = "--seconds",
-      preprocessor = InUnit.Seconds.class,
       paramLabel = "N",
       description = "Duration of each measurement (default: ${DEFAULT-VALUE}).")
   private int seconds = 5;

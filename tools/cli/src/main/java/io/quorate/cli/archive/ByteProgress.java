@@ -1,6 +1,5 @@
 package io.quorate.cli.archive;
 
-import io.quorate.bytes.SizeText;
 import io.quorate.cli.StatusLine;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -27,7 +26,7 @@ public final class ByteProgress implements LongConsumer, AutoCloseable {
     bytes += added;
     if (System.nanoTime() - shownAt >= (line.isTerminal() ? ON_TERMINAL : IN_LOGS).toNanos()) {
       shownAt = System.nanoTime();
-      line.show(SizeText.of(bytes) + " " + step);
+      line.show("%,.1f MB %s".formatted(bytes / 1e6, step));
     }
   }
 

@@ -10,7 +10,6 @@ import picocli.CommandLine.Parameters;
 /// `quorate keyspace create`.
 @Command(
     name = "create",
-    aliases = "add",
     header = "Creates a keyspace.",
     description = {
       "",

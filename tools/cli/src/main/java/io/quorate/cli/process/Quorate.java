@@ -1,7 +1,6 @@
 package io.quorate.cli.process;
 
 import io.quorate.bytes.system.Child;
-import io.quorate.net.tls.CertsLayout;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -51,11 +50,9 @@ public final class Quorate {
   }
 
   /// A process with this command. The launcher must not start a build during a measurement if a
-  /// source file has changed. The user's certificates are not for the clusters of a measurement.
+  /// source file has changed.
   public static Child process(List<String> command) {
-    return Child.of(command)
-        .variable("QUORATE_BUILD", "no")
-        .withoutVariables(CertsLayout.VARIABLE::equals);
+    return Child.of(command).variable("QUORATE_BUILD", "no");
   }
 
   /// The command that starts a server, without flags.

@@ -7,7 +7,6 @@ import io.quorate.client.TransactionReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ListReportTest {
@@ -18,9 +17,8 @@ class ListReportTest {
 
     ListReport report =
         ListReport.of(
-            new Listing(
-                new TransactionReport(List.of(), List.of(), List.of()),
-                List.of(new Listing.Log("shop", List.of(transaction), Optional.empty()))),
+            new TransactionReport(List.of(), List.of(), List.of()),
+            List.of(transaction),
             Map.of(),
             Instant.EPOCH.plusSeconds(3));
 
@@ -32,7 +30,6 @@ class ListReportTest {
                 3000L,
                 List.of("accounts", "stock"),
                 List.of("accounts", "stock"),
-                "finishing",
-                "shop"));
+                "finishing"));
   }
 }

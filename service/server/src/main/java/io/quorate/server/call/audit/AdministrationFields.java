@@ -2,7 +2,6 @@ package io.quorate.server.call.audit;
 
 import io.quorate.api.keyspace.PlacementPolicy;
 import io.quorate.api.keyspace.Retention;
-import io.quorate.api.keyspace.TenantIdentity;
 import io.quorate.api.transaction.TransactionId;
 import io.quorate.server.cluster.TaggedSettings;
 
@@ -41,11 +40,7 @@ public final class AdministrationFields {
       line =
           line.with(
               each.getKey().getName(),
-              switch (each.getValue()) {
-                case Retention rule -> text(rule);
-                case TenantIdentity tenant -> "%016x".formatted(tenant.getId());
-                case Object other -> other;
-              });
+              each.getValue() instanceof Retention rule ? text(rule) : each.getValue());
     }
     return line;
   }

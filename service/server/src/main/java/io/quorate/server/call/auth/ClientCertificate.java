@@ -4,7 +4,6 @@ import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.quorate.grpc.HttpStream;
 import io.quorate.net.tls.AllowedNames;
-import io.quorate.server.cluster.user.TenantClaim;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -24,12 +23,7 @@ public final class ClientCertificate {
       if (session.getPeerCertificates()[0] instanceof X509Certificate certificate) {
         AllowedNames.CommonNames.commonName(certificate)
             .filter(name -> !name.isEmpty())
-            .map(name ->
-                new Credentials.CommonName(
-                    name,
-                    certificate.getNotBefore().toInstant().toEpochMilli(),
-                    TenantClaim.in(certificate)))
-            .ifPresent(connection.attr(NAME)::set);
+            .ifPresent(name -> connection.attr(NAME).set(new Credentials.CommonName(name)));
       }
     } catch (SSLPeerUnverifiedException _) {
       // The client has no certificate.

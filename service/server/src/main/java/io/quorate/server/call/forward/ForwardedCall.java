@@ -157,8 +157,7 @@ final class ForwardedCall implements MemberStream.Listener {
       backoff = backoff.doubled();
     } else {
       Bytes request =
-          new ForwardedRequest(isLastResort, clientId, head, isAuthenticated, body)
-              .encode(parts.canResume().getAsBoolean());
+          new ForwardedRequest(isLastResort, clientId, head, isAuthenticated, body).encode();
       attempt =
           new Attempt(
               next,

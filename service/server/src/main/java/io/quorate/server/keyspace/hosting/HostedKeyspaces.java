@@ -1,7 +1,6 @@
 package io.quorate.server.keyspace.hosting;
 
 import io.quorate.api.etcd.ResponseHeader;
-import io.quorate.bytes.SizeText;
 import io.quorate.memory.Account;
 import io.quorate.memory.Share;
 import io.quorate.protocol.NodeId;
@@ -321,11 +320,8 @@ public final class HostedKeyspaces implements Keyspaces {
     Account resident = memory.resident();
     return KeyspaceSize.isNearlyFull(resident)
         ? Optional.of(
-            "%s take %s of at most %s; delete keys and compact, or restart the server with more memory: QUORATE_MEMORY=..."
-                .formatted(
-                    Share.RESIDENT.content(),
-                    SizeText.of(resident.bytes()),
-                    SizeText.of(resident.bytesMax())))
+            "%s take %,d of at most %,d bytes; delete keys and compact, or restart the server with more memory: QUORATE_MEMORY=..."
+                .formatted(Share.RESIDENT.content(), resident.bytes(), resident.bytesMax()))
         : Optional.empty();
   }
 
@@ -592,7 +588,6 @@ public final class HostedKeyspaces implements Keyspaces {
         entry.withDefaults(defaults),
         memory,
         visits,
-        this::refresh,
         scheduler::execute);
   }
 

@@ -1,7 +1,5 @@
 package io.quorate.server.members.health;
 
-import io.quorate.bytes.DurationText;
-import io.quorate.bytes.SizeText;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.members.facts.ClusterView;
@@ -138,8 +136,7 @@ record GroupRules(ClusterView view, Planner planner, GroupView group) {
                 (replica.leader().isEmpty()
                         ? "no leader"
                         : "%,d entries".formatted(replica.lagEntries()))
-                    + " for "
-                    + DurationText.of(replica.behind()))
+                    + " for %,d s".formatted(replica.behind().toSeconds()))
         .flatMap(replicas ->
             finding(
                 Kind.LAGGING,
@@ -150,7 +147,7 @@ record GroupRules(ClusterView view, Planner planner, GroupView group) {
   private Optional<Finding> slowness() {
     return describe(
             replica -> !replica.slowBroadcast().isZero(),
-            replica -> DurationText.of(replica.slowBroadcast()))
+            replica -> replica.slowBroadcast().toMillis() + " ms")
         .flatMap(replicas ->
             finding(
                 Kind.SLOW,
@@ -223,11 +220,9 @@ record GroupRules(ClusterView view, Planner planner, GroupView group) {
         .flatMap(fullest ->
             finding(
                 Kind.NEAR_QUOTA,
-                "%s takes %d%% of its quota of %s"
+                "%s takes %d%% of its quota of %,d bytes"
                     .formatted(
-                        group.name(),
-                        (int) (100 * usedPart(fullest)),
-                        SizeText.exact(fullest.quota().bytes())),
+                        group.name(), (int) (100 * usedPart(fullest)), fullest.quota().bytes()),
                 "delete keys and compact, or raise the quota"));
   }
 

@@ -100,8 +100,7 @@ public final class DirectoryBackup {
     KeyspaceBackup.write(
         file,
         new BackupContent(replay(keyspace, group).store().snapshot(), state.auth(), true),
-        Origin.of(keyspace, node.identity().clusterId()).withTimeline(state.timeline()),
-        KeyspaceDescriptions.of(state.catalogue().ofGroup(group).orElseThrow(), state.auth()));
+        Origin.of(keyspace, node.identity().clusterId()).withTimeline(state.timeline()));
     return new Result(
         Member.nameOf(self().value(), state.members()),
         extent.lastIndex(),
