@@ -64,7 +64,10 @@ final class CallerThreads implements Executor {
       int threads = pool.getCorePoolSize();
       int max = pool.getCompletedTaskCount() == completed ? THREADS_MAX : PROCEEDING_MAX;
       if (pool.getQueue().isEmpty()) {
-        pool.setCorePoolSize(THREADS);
+        // Even the same size would wake every idle thread, and begin its idle time again.
+        if (threads != THREADS) {
+          pool.setCorePoolSize(THREADS);
+        }
       } else if (pool.getQueue().size() > waiting / 2 && threads < max) {
         pool.setCorePoolSize(Math.min(2 * threads, max));
       }
