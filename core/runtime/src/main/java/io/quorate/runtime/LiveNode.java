@@ -657,7 +657,7 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   }
 
   /// Transfers the leadership of the groups that this node leads, a few at a time, and waits for
-  /// that. The last transfer begins within four seconds, and takes an election timeout at most. If
+  /// that. The last transfer begins within ten seconds, and takes an election timeout at most. If
   /// this is called before [#close], clients do not have to wait for an election.
   public void handOver() {
     long deadline =

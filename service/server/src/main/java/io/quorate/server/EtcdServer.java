@@ -23,6 +23,7 @@ import io.quorate.server.base.process.ServerLimits;
 import io.quorate.server.base.rpc.WorkerThreads;
 import io.quorate.server.call.Api;
 import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.ClientStreams;
 import io.quorate.server.call.activity.RequestActivity;
 import io.quorate.server.call.auth.Logins;
 import io.quorate.server.call.auth.Tokens;
@@ -512,13 +513,13 @@ public final class EtcdServer implements AutoCloseable {
   private void leaveInTurn() {
     ports.dismissInTurn();
     core.beginHandOver();
-    core.calls().clientStreams().endInTurn();
+    core.calls().clientStreams().endInTurn(ClientStreams.Pace.STOPPING);
   }
 
   /// A removed member cannot serve new calls, so only its streams can leave in turn.
   private void dismissAfterDrain() {
     var _ = Thread.startVirtualThread(ports::drain);
-    core.calls().clientStreams().endInTurn();
+    core.calls().clientStreams().endInTurn(ClientStreams.Pace.REMOVED);
     dismissClients();
   }
 

@@ -21,9 +21,9 @@ import java.util.TreeMap;
 /// Each group is tried once. Owned by the node's thread.
 public final class HandOver {
   /// After this time, all remaining transfers begin.
-  public static final Duration PACED_MAX = Duration.ofSeconds(4);
+  public static final Duration PACED_MAX = Duration.ofSeconds(10);
 
-  private static final long STEP_NANOS = Duration.ofMillis(50).toNanos();
+  private static final long STEP_NANOS = Duration.ofMillis(150).toNanos();
   private static final int BATCH_MIN = 4;
 
   /// The best candidate gets a leadership unless it leads so many groups more than another one.

@@ -12,8 +12,26 @@ import java.util.concurrent.locks.LockSupport;
 /// The streams of this member's own clients, wherever they are executed. A member that leaves ends
 /// them in turn, because each client opens its stream again at another member at once. Thread-safe.
 public final class ClientStreams {
-  private static final Duration INTERVAL = Duration.ofMillis(5);
-  private static final Duration ALL_MAX = Duration.ofSeconds(4);
+  /// How fast the streams end.
+  public enum Pace {
+    /// The streams work until their turn, and the other members may have started a moment ago.
+    STOPPING(Duration.ofMillis(15), Duration.ofSeconds(10)),
+
+    /// The streams of a removed member get nothing more, so their clients are waiting.
+    REMOVED(Duration.ofMillis(5), Duration.ofSeconds(4));
+
+    private final Duration interval;
+    private final Duration allMax;
+
+    Pace(Duration interval, Duration allMax) {
+      this.interval = interval;
+      this.allMax = allMax;
+    }
+
+    private long intervalNanos(int streams) {
+      return Math.min(interval.toNanos(), allMax.toNanos() / Math.max(1, streams));
+    }
+  }
 
   private final Set<StreamCall<?, ?>> open = Collections.synchronizedSet(new LinkedHashSet<>());
 
@@ -35,10 +53,10 @@ public final class ClientStreams {
     call.proceed();
   }
 
-  /// Ends the streams that are open now, one after the other. Blocks for four seconds at most.
-  public void endInTurn() {
+  /// Ends the streams that are open now, one after the other, and blocks until the last.
+  public void endInTurn(Pace pace) {
     List<StreamCall<?, ?>> streams = List.copyOf(open);
-    long interval = Math.min(INTERVAL.toNanos(), ALL_MAX.toNanos() / Math.max(1, streams.size()));
+    long interval = pace.intervalNanos(streams.size());
     long due = System.nanoTime();
     for (StreamCall<?, ?> stream : streams) {
       due += interval;

@@ -43,7 +43,7 @@ class StoppingMemberTest {
 
     cluster.server(STOPPING.value()).core().beginHandOver();
 
-    cluster.world.advance(Duration.ofMillis(90));
+    cluster.world.advance(Duration.ofMillis(270));
     assertThat(before - ledGroups().size()).isBetween(1, 8);
     cluster.world.advance(Duration.ofSeconds(1));
     assertThat(ledGroups()).isEmpty();
@@ -56,7 +56,7 @@ class StoppingMemberTest {
     int before = ledGroups().size();
     for (int i = 0; i < 9; i++) {
       cluster.server(STOPPING.value()).core().beginHandOver();
-      cluster.world.advance(Duration.ofMillis(10));
+      cluster.world.advance(Duration.ofMillis(30));
     }
     assertThat(before - ledGroups().size()).isBetween(1, 8);
   }
@@ -66,13 +66,13 @@ class StoppingMemberTest {
     foundWithManyKeyspaces();
     for (long member : List.of(3L, 2L)) {
       cluster.server(member).core().beginHandOver();
-      cluster.world.advance(Duration.ofSeconds(1));
+      cluster.world.advance(Duration.ofSeconds(2));
       assertThat(ledBy(member)).isEmpty();
     }
     assertThat(ledBy(3)).isEmpty();
 
     cluster.server(1).core().beginHandOver();
-    cluster.world.advance(Duration.ofSeconds(2));
+    cluster.world.advance(Duration.ofSeconds(4));
     assertThat(ledBy(1)).isEmpty();
   }
 
