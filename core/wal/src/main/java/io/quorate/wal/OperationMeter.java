@@ -1,11 +1,11 @@
 package io.quorate.wal;
 
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// Measures how long operations of one kind take, including those that have not ended. It measures
 /// nothing before the first [#sample]. Any thread may run operations, and one takes samples.
@@ -32,7 +32,10 @@ public final class OperationMeter {
   private final AtomicLong longestNanos = new AtomicLong();
   private final AtomicLong count = new AtomicLong();
   private final AtomicLong bytes = new AtomicLong();
-  private volatile @Nullable LongSupplier clock;
+
+  /// A clock may refer to its node. An open file refers to this meter, and is closed only when that
+  /// node has been collected, so a strong reference would keep both for ever.
+  private volatile WeakReference<LongSupplier> clock = new WeakReference<>(null);
 
   /// @param countedMin shorter operations are left out of counts and bytes
   public OperationMeter(Duration countedMin) {
@@ -40,7 +43,7 @@ public final class OperationMeter {
   }
 
   public Operation begin() {
-    LongSupplier time = clock;
+    LongSupplier time = clock.get();
     if (time == null) {
       return Operation.UNMEASURED;
     }
@@ -51,7 +54,7 @@ public final class OperationMeter {
 
   /// @param length the bytes that the operation has read or written
   public void end(Operation operation, long length) {
-    LongSupplier time = clock;
+    LongSupplier time = clock.get();
     if (time != null && running.remove(operation)) {
       long nanos = time.getAsLong() - operation.begunNanos;
       longestNanos.accumulateAndGet(nanos, Math::max);
@@ -62,9 +65,10 @@ public final class OperationMeter {
     }
   }
 
-  /// @param nanoTime a clock that any thread may read; the same for all samples
+  /// @param nanoTime a clock that any thread may read; the same object for all samples. The meter
+  ///   measures as long as the caller keeps it
   public Sample sample(LongSupplier nanoTime) {
-    clock = nanoTime;
+    clock = new WeakReference<>(nanoTime);
     long now = nanoTime.getAsLong();
     long longest = longestNanos.getAndSet(0);
     for (Operation operation : running) {

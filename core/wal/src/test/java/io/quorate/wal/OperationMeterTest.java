@@ -3,15 +3,17 @@ package io.quorate.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 class OperationMeterTest {
   private final OperationMeter meter = new OperationMeter(Duration.ofNanos(10));
   private long now;
+  private final LongSupplier clock = () -> now;
 
   private OperationMeter.Sample sampleAt(long time) {
     now = time;
-    return meter.sample(() -> now);
+    return meter.sample(clock);
   }
 
   @Test
