@@ -426,12 +426,18 @@ final class Cleaner {
       Segment segment = segments.get(at);
       long count = 0;
       try {
+        if (segment.hasLeftovers()) {
+          return true;
+        }
         for (int i = 0; i < segment.count() && segment.first(i).revision() <= revision; i++) {
           Page page = segment.page(i);
           pace.await(page.content().length());
           count += page.changes().stream().filter(it -> it.kv().modRevision() <= revision).count();
         }
-      } catch (LostValueException | UnavailableValueException | UncheckedIOException _) {
+      } catch (LostValueException
+          | UnavailableValueException
+          | UncheckedIOException
+          | IOException _) {
         return true;
       }
       return count != neededCounts[at];

@@ -353,6 +353,12 @@ final class Segment {
     return inFile;
   }
 
+  /// Whether the file has later changes behind this segment, which another file has now.
+  boolean hasLeftovers() throws IOException {
+    Stored source = stored;
+    return source != null && source.part.hasMoreInFile();
+  }
+
   boolean isIn(String file) {
     return stored != null && stored.part.file().name().equals(file);
   }

@@ -85,6 +85,16 @@ public final class StateFile {
           : Optional.empty();
     }
 
+    /// Whether the file goes on behind this part, as it may after a crash or a failed write.
+    @API(status = INTERNAL)
+    public boolean hasMoreInFile() throws IOException {
+      try {
+        return file.file.size() > length;
+      } finally {
+        Reference.reachabilityFence(file);
+      }
+    }
+
     /// Finds the pages that are left if the file is damaged. A page of more than 256 KiB comes in
     /// several parts.
     ///

@@ -39,6 +39,8 @@ public final class ErasedData {
   public enum Story {
     /// Keys are deleted and compacted, and each node is asked to erase them.
     COMPACTION,
+    /// A node restarts from a snapshot that names only the beginning of a file with the data.
+    RESTART,
     /// A group is dropped, and the cluster is idle.
     DROP,
     /// A replica moves away, and the cluster is idle.
@@ -105,6 +107,7 @@ public final class ErasedData {
         eraseCompacted("#second#", 40);
         world.awaitIdle(tenant, SOON);
       }
+      case RESTART -> eraseAfterRestarts();
       case DROP -> {
         writeSecret("#dropped#", 20);
         world.drop(tenant);
@@ -183,6 +186,21 @@ public final class ErasedData {
         world.advance(Duration.ofSeconds(random.nextInt(8)));
         machine.disk().free();
       }
+    }
+  }
+
+  private void eraseAfterRestarts() {
+    String secret = "#before the restart#";
+    writeSecret(secret, random.nextInt(5, 40));
+    for (Machine machine : world.machines()) {
+      world.await("ReplicasCatchUp", SOON, tenant::isConverged);
+      restart(machine);
+    }
+    execute(tenant, new Command.DeleteRange(Bytes.utf8(secret)));
+    compact();
+    for (Machine machine : world.machines()) {
+      awaitSuccess(requestErasure(machine));
+      requireGone(machine, secret);
     }
   }
 

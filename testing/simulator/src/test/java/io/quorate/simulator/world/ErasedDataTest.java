@@ -19,7 +19,7 @@ class ErasedDataTest {
   @ParameterizedTest
   @EnumSource
   void no_file_has_the_data_in_the_end(ErasedData.Story story) {
-    Seeds.of(1, 2, 10).forEach(seed -> assertThat(ErasedData.run(seed, story)).isEmpty());
+    Seeds.of(1, 3, 10).forEach(seed -> assertThat(ErasedData.run(seed, story)).isEmpty());
   }
 
   @SlowTest
