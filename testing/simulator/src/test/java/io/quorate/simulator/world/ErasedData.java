@@ -31,6 +31,7 @@ public final class ErasedData {
   private static final Rule IS_CLEANED = new Rule("LowDisksAreCleaned");
   private static final Rule IS_LIMITED = new Rule("ErasuresAreRateLimited");
   private static final Rule SPARES_OTHERS = new Rule("ErasuresSpareOthers");
+  private static final Rule SERVE = new Rule("AllNodesServe");
   private static final int SEGMENT_BYTES = 256 << 10;
   private static final Duration SOON = Duration.ofSeconds(60);
   private static final int ATTEMPTS_WITH_FAULTS = 3;
@@ -397,21 +398,54 @@ public final class ErasedData {
     }
   }
 
-  private void execute(ReplicatedGroup group, Command command) {
-    world.await(
-        "AllNodesServe",
-        SOON,
-        () ->
-            group
-                .leader()
-                .flatMap(Member::replica)
-                .filter(at -> executes(at, command))
-                .isPresent());
+  private void execute(ReplicatedGroup group, Command first) {
+    Command command = first;
+    Duration deadline = world.time().plus(SOON);
+    while (executeUnlessRefused(group, command) instanceof Outcome.Unknown<KvResult>) {
+      SERVE.require(world.time().compareTo(deadline) < 0, "no outcome of %s is known", first);
+      command = another(group, command);
+    }
   }
 
-  private boolean executes(KvReplica replica, Command command) {
+  /// A command with the same purpose. The invariants take an equal one for a duplicate.
+  private Command another(ReplicatedGroup group, Command command) {
+    return switch (command) {
+      case Command.Put put -> new Command.Put(put.key(), extended(put.value()));
+      case Command.DeleteRange(var key, var end, _) ->
+          new Command.DeleteRange(key, extended(end.isEmpty() ? key : end), false);
+      case Command.Compact(long revision, _) -> {
+        write(group, 1);
+        yield new Command.Compact(revision + 1, false);
+      }
+      default -> throw new IllegalArgumentException("cannot repeat " + command);
+    };
+  }
+
+  private static Bytes extended(Bytes text) {
+    return Bytes.utf8(text.toUtf8() + "\0");
+  }
+
+  /// Returns the first outcome that is done or unknown.
+  private Outcome<KvResult> executeUnlessRefused(ReplicatedGroup group, Command command) {
+    List<Outcome<KvResult>> outcomes = new ArrayList<>();
+    world.await(
+        SERVE.name(),
+        SOON,
+        () -> {
+          group
+              .leader()
+              .flatMap(Member::replica)
+              .map(at -> submit(at, command))
+              .filter(it -> it instanceof Outcome.Done || it instanceof Outcome.Unknown)
+              .ifPresent(outcomes::add);
+          return !outcomes.isEmpty();
+        });
+    return outcomes.getFirst();
+  }
+
+  private Outcome<KvResult> submit(KvReplica replica, Command command) {
     var outcome = replica.group().submit(command);
     world.await("AllRequestsEnd", SOON, outcome::isDone);
-    return outcome.join() instanceof Outcome.Done<KvResult>;
+    return outcome.join();
   }
 }
