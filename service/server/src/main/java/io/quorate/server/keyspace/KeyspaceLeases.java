@@ -1,5 +1,6 @@
 package io.quorate.server.keyspace;
 
+import io.grpc.Status;
 import io.quorate.bytes.Bytes;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Consistency;
@@ -94,7 +95,7 @@ public final class KeyspaceLeases {
     return visit.isQueuedFor(keeper.nextTick(), now);
   }
 
-  /// The keyspace was dropped. Called on the node's thread.
+  /// The keyspace was dropped, or has moved. Called on the node's thread.
   void end() {
     keeper.end();
     visit.cancel();
@@ -120,7 +121,7 @@ public final class KeyspaceLeases {
   /// answer to `done`, or an error to the call.
   public void ask(long id, boolean renews, Consumer<LeaseTime> done, OpenCall call) {
     Consumer<Optional<LeaseTime>> reply =
-        lease -> lease.ifPresentOrElse(done, () -> call.fail(Errors.of(Reason.NO_LEADER)));
+        lease -> lease.ifPresentOrElse(done, () -> call.fail(withoutAnswer()));
     // The leader of a keyspace without leases writes nothing about them to the log, since members
     // of earlier releases would not understand it. So it is only asked if there was ever a lease.
     // Here a query would wait while the store executes a command that takes long.
@@ -143,6 +144,11 @@ public final class KeyspaceLeases {
                     }));
       }
     });
+  }
+
+  /// After the end of this replica, another one may answer.
+  private Status withoutAnswer() {
+    return Errors.of(keeper.hasEnded() ? Reason.STOPPED : Reason.NO_LEADER);
   }
 
   private void askLeader(long id, boolean renews, Consumer<Optional<LeaseTime>> reply) {

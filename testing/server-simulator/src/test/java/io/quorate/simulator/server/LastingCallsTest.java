@@ -8,11 +8,13 @@ import io.quorate.api.etcd.AuthGrpc;
 import io.quorate.api.etcd.AuthRoleAddRequest;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.LeaseGrpc;
+import io.quorate.api.etcd.LeaseKeepAliveRequest;
 import io.quorate.api.etcd.LeaseTimeToLiveRequest;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.WatchResponse;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
+import io.quorate.simulator.event.Link;
 import io.quorate.simulator.world.Machine;
 import io.quorate.simulator.world.Rule;
 import io.quorate.testsupport.Seeds;
@@ -41,6 +43,39 @@ class LastingCallsTest {
   @EnumSource
   void moves_do_not_reset_the_time_of_a_lease(EngineName engine) {
     var _ = Seeds.of(1, 1, 5).forEach(seed -> moveLease(seed, engine));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void renewals_that_wait_at_a_released_replica_continue_at_their_own_member(EngineName engine) {
+    try (PlacedKeyspace keyspace = new PlacedKeyspace(1, engine)) {
+      keyspace.grant(1, TTL);
+      var renewer = new SingleCall<>(keyspace, 1, LeaseGrpc.getLeaseKeepAliveMethod(), false);
+      int renewals = 200;
+      for (int i = 0; i < renewals; i++) {
+        if (i == 10) {
+          long replica = renewer.responses.getLast().getHeader().getMemberId();
+          keyspace.beginMove(1, 2, replica == 3 ? 4 : 3);
+          delayToOtherReplicas(keyspace, replica);
+        }
+        renewer.send(LeaseKeepAliveRequest.newBuilder().setID(1).build());
+        keyspace.world.advance(Duration.ofMillis(20));
+      }
+      keyspace.awaitMove();
+      keyspace.world.advance(Duration.ofSeconds(10));
+
+      assertThat(renewer.end).isEmpty();
+      assertThat(renewer.responses).hasSize(renewals);
+    }
+  }
+
+  private static void delayToOtherReplicas(PlacedKeyspace keyspace, long replica) {
+    for (long other = 2; other <= PlacedKeyspace.MEMBERS; other++) {
+      if (other != replica) {
+        Link link = new Link(new NodeId(replica), new NodeId(other));
+        keyspace.world.network().setExtraDelay(link, Duration.ofMillis(300).toNanos());
+      }
+    }
   }
 
   @ParameterizedTest

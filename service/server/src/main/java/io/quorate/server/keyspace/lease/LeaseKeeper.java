@@ -158,12 +158,16 @@ public final class LeaseKeeper {
     List.copyOf(pending.values()).forEach(asked -> send(asked.question));
   }
 
-  /// Gives up all questions, because the keyspace was dropped.
+  /// Gives up all questions, because the keyspace was dropped or has moved.
   public void end() {
     hasEnded = true;
     List<Pending> unanswered = List.copyOf(pending.values());
     pending.clear();
     unanswered.forEach(asked -> asked.reply.accept(Optional.empty()));
+  }
+
+  public boolean hasEnded() {
+    return hasEnded;
   }
 
   // ---- time
