@@ -216,7 +216,7 @@ public final class ServiceArea implements MetricSource {
     Identities identities =
         new Identities(calls.users()::latest, server.state()::catalogue, logins);
     ForwardingParts forwarding = calls.forwarding(served, identities, workers);
-    Forwarder forwarder = new Forwarder(forwarding);
+    Forwarder forwarder = new Forwarder(forwarding, selector);
     CallSteps steps =
         CallSteps.of(
             calls, forwarder, access, alarms, members.membership()::isLearner, workers.answers());
@@ -235,7 +235,8 @@ public final class ServiceArea implements MetricSource {
             server.state()::catalogue,
             steps.ofClient());
     Api api = new Api(List.copyOf(methods), identities, provisioners.beforeClientSteps());
-    methods.addAll(List.of(probe.method(), RemoteLeaseCheck.METHOD)); // for members only
+    // For members only.
+    methods.addAll(List.of(probe.method(), RemoteLeaseCheck.METHOD, forwarder.method()));
     ReplicaHint hint = new ReplicaHint(calls.routes(), keyspaces.header().getClusterId());
     ForwardedService forwarded = new ForwardedService(forwarding, methods, steps.ofForwarded());
     stuckCalls =

@@ -132,7 +132,7 @@ final class RandomAccessLosses {
     ClientRoute user = addUser(loss.name());
     List<Sent> open = openCalls(user);
     Runnable repair = disturb();
-    boolean hasCrashed = cluster.running().size() < PlacedKeyspace.MEMBERS;
+    int crashed = PlacedKeyspace.MEMBERS - cluster.running().size();
     world.advance(Duration.ofMillis(random.nextBoolean() ? 0 : random.nextInt(4000)));
     // These calls race with the loss, and make each member read the users just before it.
     for (int member = 1; member <= PlacedKeyspace.MEMBERS; member++) {
@@ -146,7 +146,7 @@ final class RandomAccessLosses {
     late.forEach(each -> each.call.cancel());
     asRoot(root -> setSuspended(false, root));
     // As in etcd, the key of a call whose server has crashed may stay until its lease ends.
-    ENDED.require(deleteWaiters() == 0 || hasCrashed, "%s leaves keys in the lock's queue", loss);
+    ENDED.require(deleteWaiters() <= crashed, "%s leaves keys in the lock's queue", loss);
   }
 
   /// The user logs in with a certificate or with a token.

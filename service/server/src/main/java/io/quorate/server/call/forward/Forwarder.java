@@ -7,9 +7,11 @@ import io.quorate.server.base.metrics.MetricSource;
 import io.quorate.server.base.rpc.Errors;
 import io.quorate.server.base.rpc.PartEncoder;
 import io.quorate.server.base.rpc.RequestTimer.Stage;
+import io.quorate.server.call.ApiMethod;
 import io.quorate.server.call.Call;
 import io.quorate.server.call.Effect;
 import io.quorate.server.call.Handler;
+import io.quorate.server.call.KeyspaceSelector;
 import io.quorate.server.call.StreamCall;
 import io.quorate.server.call.UnaryCall;
 import java.time.Duration;
@@ -33,6 +35,7 @@ public final class Forwarder {
   private final ForwardingParts parts;
   private final KeyspaceRoutes routes;
   private final DetachedCalls detached;
+  private final OrphanedPlaces orphans;
   private final LongAdder forwarded = new LongAdder();
   private volatile boolean isStopped;
 
@@ -42,10 +45,16 @@ public final class Forwarder {
   private final Map<Object, Long> connectionIds = new WeakHashMap<>();
   private long lastConnectionId;
 
-  public Forwarder(ForwardingParts parts) {
+  public Forwarder(ForwardingParts parts, KeyspaceSelector selector) {
     this.parts = parts;
     this.routes = parts.routes();
     this.detached = new DetachedCalls(parts);
+    this.orphans = new OrphanedPlaces(parts, detached, selector);
+  }
+
+  /// The method that replicas must serve for this class, and only to members.
+  public ApiMethod<?, ?> method() {
+    return orphans.method();
   }
 
   /// Whether all members resume the lasting calls of others at this cluster version.
@@ -64,7 +73,7 @@ public final class Forwarder {
           when unary.work().effect() == Effect.WAIT
               && !call.attachment().isLasting()
               && parts.canResume().getAsBoolean() ->
-          new LastingWait<>(parts, detached, unary).attach();
+          new LastingWait<>(parts, detached, orphans, unary).attach();
       case StreamCall<?, ?> stream when !call.attachment().isLasting() -> beginStream(stream);
       case UnaryCall<?, ?> unary -> routeUnary(unary);
       case StreamCall<?, ?> stream -> routeStream(stream);

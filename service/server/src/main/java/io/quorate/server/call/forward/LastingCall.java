@@ -71,6 +71,15 @@ abstract sealed class LastingCall permits LastingStream, LastingWait {
             }));
   }
 
+  /// From the routing on.
+  final List<Step> steps() {
+    return steps;
+  }
+
+  final Checkpoint checkpoint() {
+    return checkpoint;
+  }
+
   final boolean isEstablished() {
     return checkpoint.isEstablished();
   }

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 ///
 /// Thread-safe.
 final class LastingWait<Q, A> extends LastingCall {
+  private final OrphanedPlaces orphans;
   private final UnaryCall<Q, A> client;
   private volatile CompletableFuture<Boolean> innerAbandoned = new CompletableFuture<>();
   private volatile Optional<Attachment> lastFailed = Optional.empty();
@@ -23,8 +24,16 @@ final class LastingWait<Q, A> extends LastingCall {
   private volatile boolean mayHaveEffect;
   private final AtomicBoolean followsClient = new AtomicBoolean();
 
-  LastingWait(ForwardingParts parts, DetachedCalls detached, UnaryCall<Q, A> client) {
+  /// Either the client gets the lock or its key is deleted, and never both.
+  private final AtomicBoolean isDecided = new AtomicBoolean();
+
+  LastingWait(
+      ForwardingParts parts,
+      DetachedCalls detached,
+      OrphanedPlaces orphans,
+      UnaryCall<Q, A> client) {
     super(parts, detached, client);
+    this.orphans = orphans;
     this.client = client;
   }
 
@@ -41,11 +50,19 @@ final class LastingWait<Q, A> extends LastingCall {
   private void abandon() {
     isAbandoned = true;
     innerAbandoned.complete(true);
+    leaveQueue();
+  }
+
+  private void leaveQueue() {
+    if (isEstablished() && !isDecided.getAndSet(true)) {
+      orphans.leave(client, checkpoint(), steps());
+    }
   }
 
   @Override
   void finish(Status error) {
     lastFailed.ifPresent(Attachment::giveUp);
+    leaveQueue();
     client.fail(mayHaveEffect ? error.withCause(null) : error);
   }
 
@@ -61,7 +78,11 @@ final class LastingWait<Q, A> extends LastingCall {
 
     @Override
     public void answer(A answer) {
-      client.answer(answer);
+      if (isDecided.getAndSet(true)) {
+        client.drop();
+      } else {
+        client.answer(answer);
+      }
     }
 
     @Override

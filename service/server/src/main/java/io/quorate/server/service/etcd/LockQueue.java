@@ -118,12 +118,7 @@ final class LockQueue {
             Place place = new Place(name, key, response.revision(), lease, response.revision());
             boolean isAlone = ((KvResponse.Range) response.responses().get(1)).count() == 1;
             new Turn(place, reply, done).begin(isAlone);
-          } else if (reply.attachment().isBroken()) {
-            reply.drop();
-          } else if (reply.isAbandoned()) {
-            if (reply.attachment().isResumed()) { // the former replica may be down
-              deleteUnlessWritten(key, reply.attachment().start().keyRevision(), () -> {});
-            }
+          } else if (reply.attachment().isBroken() || reply.isAbandoned()) {
             reply.drop();
           } else {
             takeOver(name, found(response, 0), value, reply, done);
