@@ -11,12 +11,16 @@ import io.quorate.api.etcd.LeaseGrpc;
 import io.quorate.api.etcd.LeaseKeepAliveRequest;
 import io.quorate.api.etcd.LeaseTimeToLiveRequest;
 import io.quorate.api.etcd.PutRequest;
+import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.WatchResponse;
+import io.quorate.api.lock.LockGrpc;
+import io.quorate.api.lock.LockRequest;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.simulator.event.Link;
 import io.quorate.simulator.world.Machine;
 import io.quorate.simulator.world.Rule;
+import io.quorate.simulator.world.World;
 import io.quorate.testsupport.Seeds;
 import io.quorate.testsupport.SlowTest;
 import java.time.Duration;
@@ -26,6 +30,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Streams, waiting calls and leases while the replicas of their keyspace change.
 @SlowTest
@@ -75,6 +80,43 @@ class LastingCallsTest {
         Link link = new Link(new NodeId(replica), new NodeId(other));
         keyspace.world.network().setExtraDelay(link, Duration.ofMillis(300).toNanos());
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_client_that_gives_up_between_two_replicas_leaves_unless_it_has_called_again(
+      boolean callsAgain) {
+    try (PlacedKeyspace keyspace = new PlacedKeyspace(1, EngineName.RAFT)) {
+      World world = keyspace.world;
+      keyspace.grant(1, TTL);
+      keyspace.grant(2, TTL);
+      LockRequest holder =
+          LockRequest.newBuilder().setName(ByteString.copyFromUtf8("k")).setLease(1).build();
+      LockRequest second = holder.toBuilder().setLease(2).build();
+      var _ = keyspace.call(LockGrpc.getLockMethod(), holder);
+      var waiter = SingleCall.of(keyspace, 1, LockGrpc.getLockMethod(), second);
+      world.advance(Duration.ofSeconds(1));
+
+      for (Machine other : world.machines().subList(1, PlacedKeyspace.MEMBERS)) {
+        keyspace.cluster.cut(world.machine(1), other);
+      }
+      for (Machine replica : world.machines().subList(2, PlacedKeyspace.MEMBERS)) {
+        replica.kill();
+        replica.start();
+      }
+      waiter.cancel();
+      world.advance(Duration.ofSeconds(10));
+      if (callsAgain) {
+        var _ = SingleCall.of(keyspace, 2, LockGrpc.getLockMethod(), second);
+        world.advance(Duration.ofSeconds(2));
+      }
+      keyspace.cluster.heal();
+      world.advance(Duration.ofSeconds(15));
+
+      RangeRequest key = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k/2")).build();
+      assertThat(keyspace.call(KVGrpc.getRangeMethod(), key).getCount())
+          .isEqualTo(callsAgain ? 1 : 0);
     }
   }
 

@@ -157,13 +157,8 @@ class LockQueueTest {
 
   /// The part of a lasting call that one replica serves.
   private static final class AttachedCall extends Call {
-    final CompletableFuture<Checkpoint> checkpoint = new CompletableFuture<>();
-    private final Attachment attachment;
-
-    AttachedCall(Checkpoint start) {
-      attachment =
-          new Attachment(Attachment.Origin.THIS_MEMBER, start, Bytes.EMPTY, checkpoint::complete);
-    }
+    private final Attachment attachment =
+        new Attachment(Attachment.Origin.THIS_MEMBER, Checkpoint.INITIAL, Bytes.EMPTY, _ -> {});
 
     @Override
     public Attachment attachment() {
@@ -379,27 +374,10 @@ class LockQueueTest {
     assertThat(isInQueue(CLIENT)).isFalse();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void a_client_that_gives_up_between_two_replicas_leaves_unless_it_has_called_again(
-      boolean callsAgain) throws Exception {
-    enter(server, HOLDER);
-    AttachedCall lost = new AttachedCall(Checkpoint.INITIAL);
-    enter(Server.paused(), CLIENT, lost);
-    unlock(HOLDER);
-    if (callsAgain) {
-      assertThat(enter(server, CLIENT).token()).isPositive();
-    }
-    Call resumed = new AttachedCall(lost.checkpoint.get());
-    resumed.abandon();
-    enter(server, CLIENT, resumed);
-    assertThat(isInQueue(CLIENT)).isEqualTo(callsAgain);
-  }
-
   @Test
   void a_detached_waiter_leaves_as_soon_as_its_member_gives_it_up() throws Exception {
     enter(server, HOLDER);
-    Call waiting = enter(server, CLIENT, new AttachedCall(Checkpoint.INITIAL));
+    Call waiting = enter(server, CLIENT, new AttachedCall());
     waiting.attachment().noteFailure(Errors.NO_LEADER);
     waiting.abandon();
     assertThat(isInQueue(CLIENT)).isTrue();
@@ -411,7 +389,7 @@ class LockQueueTest {
   void a_detached_waiter_ends_quietly_after_its_server_has_stopped(@TempDir Path folder)
       throws Exception {
     enter(server, HOLDER);
-    Call waiting = new AttachedCall(Checkpoint.INITIAL);
+    Call waiting = new AttachedCall();
     try (LiveNode timer = LiveNode.found(LoneNode.settings(folder))) {
       enter(new Server(threads, Runnable::run, timer), CLIENT, waiting);
     }
