@@ -22,7 +22,7 @@ class FinishedRunTest {
 
     for (int i = 0; i < COLLECTIONS_MAX && !trace.refersTo(null); i++) {
       System.gc();
-      Thread.sleep(50);
+      Thread.sleep(50); // the cleaner of the files runs on a thread of its own
     }
 
     assertThat(trace.refersTo(null)).as("the run has been collected").isTrue();

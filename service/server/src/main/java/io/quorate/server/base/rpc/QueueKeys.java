@@ -4,7 +4,12 @@ import io.quorate.api.election.CampaignRequest;
 import io.quorate.api.election.LeaderRequest;
 import io.quorate.api.lock.LockRequest;
 import io.quorate.bytes.Bytes;
+import io.quorate.kv.Command;
+import io.quorate.kv.Compare;
+import io.quorate.kv.Compare.Operand;
+import io.quorate.kv.Compare.Relation;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /// The range of keys in which clients wait for a lock or an election: all that begin with its name
 /// and a slash.
@@ -32,6 +37,15 @@ public record QueueKeys(Bytes prefix, Bytes end) {
   /// The key of the client with this lease.
   public Bytes key(long lease) {
     return concat(prefix, Long.toString(lease, 16));
+  }
+
+  /// Deletes the key of a call that leaves, unless a later call with the same lease has written it.
+  /// That one may hold the lock.
+  ///
+  /// @param revision at which the leaving call has written the key
+  public static Command.Txn deletionUnlessWritten(Bytes key, long revision) {
+    Compare isUnchanged = new Compare(key, Relation.EQUAL, new Operand.ModRevision(revision));
+    return new Command.Txn(List.of(isUnchanged), List.of(new Command.DeleteRange(key)), List.of());
   }
 
   private static Bytes concat(Bytes name, String more) {

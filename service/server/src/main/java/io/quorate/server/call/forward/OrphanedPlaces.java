@@ -9,8 +9,6 @@ import io.quorate.api.lock.LockRequest;
 import io.quorate.api.lock.LockResponse;
 import io.quorate.bytes.Backoff;
 import io.quorate.bytes.Bytes;
-import io.quorate.kv.Command;
-import io.quorate.kv.Compare;
 import io.quorate.server.base.rpc.Attachment;
 import io.quorate.server.base.rpc.Checkpoint;
 import io.quorate.server.base.rpc.Errors;
@@ -67,18 +65,14 @@ final class OrphanedPlaces {
     return method;
   }
 
-  /// A later call with the same lease has written the key, and may hold the lock.
   private static void deleteUnlessWritten(
       Keyspace keyspace, LockRequest queue, UnaryCall<LockRequest, LockResponse> call) {
     Checkpoint place = call.attachment().start();
     Bytes key = QueueKeys.of(RequestMapper.bytes(queue.getName())).key(place.lease());
-    Compare isUnchanged =
-        new Compare(
-            key, Compare.Relation.EQUAL, new Compare.Operand.ModRevision(place.keyRevision()));
     keyspace
         .requests()
         .write(
-            new Command.Txn(List.of(isUnchanged), List.of(new Command.DeleteRange(key)), List.of()),
+            QueueKeys.deletionUnlessWritten(key, place.keyRevision()),
             call,
             _ -> call.answer(LockResponse.getDefaultInstance()));
   }

@@ -132,11 +132,10 @@ final class LockQueue {
   /// @param revision at which the leaving call has written the key
   /// @param then runs after the first attempt
   private void deleteUnlessWritten(Bytes key, long revision, Runnable then) {
-    Compare isUnchanged = new Compare(key, Relation.EQUAL, new Operand.ModRevision(revision));
     keyspace
         .requests()
         .writeRepeatedly(
-            new Command.Txn(List.of(isUnchanged), List.of(new Command.DeleteRange(key)), List.of()),
+            QueueKeys.deletionUnlessWritten(key, revision),
             status -> {
               then.run();
               if (!Errors.isStopped(status)) {
