@@ -18,7 +18,8 @@ public final class MarkingTrigger {
   /// A marking has a fixed cost, for classes and compiled code.
   static final long GROWTH_BYTES_MIN = 6 << 20;
 
-  private static final int LIVE_BYTES_PER_GROWTH = 4;
+  /// Up to this amount, garbage may be half of the live data. Beyond it, the share is a quarter.
+  private static final long CHEAP_GROWTH_BYTES = 24 << 20;
 
   /// A weak reference that is promoted at once misses the young collections.
   private static final long WAIT_MILLIS_MAX = 500;
@@ -74,10 +75,9 @@ public final class MarkingTrigger {
   /// @return whether a marking must begin
   boolean observe(long oldBytes) {
     liveBytes = Math.min(liveBytes, oldBytes);
-    long growthMax =
-        Math.min(
-            Math.max(GROWTH_BYTES_MIN, liveBytes / LIVE_BYTES_PER_GROWTH),
-            (heapBytesMax - liveBytes) / 4);
+    long share =
+        Math.max(Math.clamp(liveBytes / 2, GROWTH_BYTES_MIN, CHEAP_GROWTH_BYTES), liveBytes / 4);
+    long growthMax = Math.min(share, (heapBytesMax - liveBytes) / 4);
     if (oldBytes - liveBytes <= growthMax) {
       return false;
     }

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class MarkingTriggerTest {
   @ParameterizedTest
-  @CsvSource({"20, 26", "120, 150", "480, 600", "900, 925"})
+  @CsvSource({"8, 14", "40, 60", "80, 104", "120, 150", "480, 600", "900, 925"})
   void garbage_is_bounded_by_the_live_data_and_by_the_free_heap(long live, long threshold) {
     MarkingTrigger trigger = new MarkingTrigger(1000L << 20);
     assertThat(trigger.observe((live + 50) << 20)).isTrue();
