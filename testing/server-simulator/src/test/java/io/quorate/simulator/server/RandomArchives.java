@@ -374,8 +374,9 @@ final class RandomArchives {
   private void outlastRetention(RestoreChecks checks) {
     hasTransactions = false;
     var _ = loseTenant(checks);
-    // For another period, the chains of the other keyspaces need the same point.
-    world.advance(RETENTION.multipliedBy(2).plus(CALM));
+    // The other keyspaces need the same point until their next bases are a period old, and the
+    // retention deletes it two passes later.
+    world.advance(RETENTION.multipliedBy(2).plus(CALM.multipliedBy(3)));
     checks.restoreEachSpan();
     tenants.remove("single").close();
     drop("single");
