@@ -25,7 +25,7 @@ class GrayFailuresTest {
   static final int REFERENCE_MEMBERS = 5;
   static final int FEW_TENANTS = 5;
   private static final int MANY_TENANTS = 30;
-  private static final int PLAIN_MEMBERS = 3;
+  static final int PLAIN_MEMBERS = 3;
   private static final String NO_FAULT = "none";
   private static final long LOG_STEP_NANOS = 10_000_000;
 

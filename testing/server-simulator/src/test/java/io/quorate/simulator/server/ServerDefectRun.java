@@ -86,6 +86,9 @@ public final class ServerDefectRun implements DefectSimulation {
   /// Precedes the name of a fault for [GrayFailuresTest], in the reference deployment.
   private static final String GRAY = "gray ";
 
+  /// The same in a plain cluster.
+  private static final String PLAIN = "plain ";
+
   /// Precedes the name of an engine if a defect cannot have an effect with the other one.
   private static final String ON = " on ";
 
@@ -124,6 +127,12 @@ public final class ServerDefectRun implements DefectSimulation {
             ? ""
             : brokenRule(scenario);
       };
+    }
+    if (name.startsWith(PLAIN)) {
+      Set<FaultKind> fault = Set.of(FaultKind.of(name.substring(PLAIN.length())));
+      return seed ->
+          brokenRule(
+              GrayFailuresTest.scenario(fault, GrayFailuresTest.PLAIN_MEMBERS, 1, engine, seed));
     }
     if (name.equals(LEASES)) {
       return seed -> RandomLeases.brokenRule(seed, engine);

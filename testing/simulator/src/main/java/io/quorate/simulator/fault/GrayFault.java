@@ -1,6 +1,7 @@
 package io.quorate.simulator.fault;
 
 import io.quorate.simulator.event.Link;
+import io.quorate.simulator.world.Machine;
 import io.quorate.simulator.world.Pace;
 import io.quorate.simulator.world.World;
 import java.time.Duration;
@@ -14,6 +15,9 @@ import java.util.random.RandomGenerator;
 /// @param amount milliseconds of a delay or of a clock's offset, the percentage of lost frames, or
 ///   the puts in each burst of a flood
 public record GrayFault(Kind kind, int node, int peer, int amount) implements Fault {
+  /// How much longer than `amount` a slow command may take. No two machines are equally fast.
+  private static final int SPREAD_MILLIS_MAX = 800;
+
   /// What a fault affects.
   public enum Scope {
     DISK,
@@ -83,7 +87,7 @@ public record GrayFault(Kind kind, int node, int peer, int amount) implements Fa
           links(world).forEach(link -> world.network().setLoss(link, amount / 100.0));
       case WRONG_CLOCK -> pace.shiftWallClock(time.toNanos());
       case ALL_DISKS_SLOW -> world.machines().forEach(each -> each.pace().syncs().slowBy(time));
-      case SLOW_COMMAND -> world.machines().forEach(each -> each.pace().slowNextCommand(time));
+      case SLOW_COMMAND -> slowNextCommands(world, time);
       case FLOOD -> {}
     }
   }
@@ -101,6 +105,13 @@ public record GrayFault(Kind kind, int node, int peer, int amount) implements Fa
       case SLOW_COMMAND ->
           world.machines().forEach(each -> each.pace().slowNextCommand(Duration.ZERO));
       case FLOOD -> {}
+    }
+  }
+
+  private static void slowNextCommands(World world, Duration time) {
+    RandomGenerator random = world.newRandom("slow commands");
+    for (Machine machine : world.machines()) {
+      machine.pace().slowNextCommand(time.plusMillis(random.nextInt(SPREAD_MILLIS_MAX)));
     }
   }
 

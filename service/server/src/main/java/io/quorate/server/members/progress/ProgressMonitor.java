@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -59,6 +60,9 @@ public final class ProgressMonitor implements Fitness.OfReplicas, MetricSource {
 
   /// The last description of each symptom, which may be gone for a moment.
   private final Map<Symptom, String> sentences = new EnumMap<>(Symptom.class);
+
+  /// When each group was last among the [#stuckGroups], if that was lately.
+  private final Map<Long, Long> lastStuckAt = new HashMap<>();
 
   private long lastSample = -1;
   private long nextProbeAt;
@@ -130,11 +134,17 @@ public final class ProgressMonitor implements Fitness.OfReplicas, MetricSource {
       symptoms.add(Symptom.LINKS);
     }
     return new Vitals(
-        measured,
-        symptoms,
-        exchange.steadyPeers(now),
-        brokenLinks,
-        groupsBehind(period.dividedBy(2), now));
+        measured, symptoms, exchange.steadyPeers(now), brokenLinks, laggingGroups(now));
+  }
+
+  /// A replica that was stuck stays among these for a while. Otherwise the first one to end a long
+  /// command would get the leadership from one that ends it a moment later.
+  private Set<Long> laggingGroups(long now) {
+    stuckGroups.forEach(group -> lastStuckAt.put(group, now));
+    lastStuckAt.values().removeIf(at -> now - at > period.toNanos() * LAG_PERIODS);
+    Set<Long> groups = groupsBehind(period.dividedBy(2), now);
+    groups.addAll(lastStuckAt.keySet());
+    return groups;
   }
 
   private Set<Long> groupsBehind(Duration time, long now) {

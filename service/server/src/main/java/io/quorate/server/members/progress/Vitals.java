@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /// @param symptoms those that exceed their threshold, whatever the other members measure
 /// @param steadyPeers those that have answered without interruption for some time
 /// @param brokenLinks the peers that do not answer this member, but another one
-/// @param laggingGroups in which committed entries have been waiting to be applied
+/// @param laggingGroups in which committed entries have lately been waiting to be applied
 record Vitals(
     Map<Symptom, Duration> delays,
     Set<Symptom> symptoms,
