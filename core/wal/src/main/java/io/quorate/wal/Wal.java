@@ -310,7 +310,11 @@ public final class Wal implements AutoCloseable {
   }
 
   /// The oldest segment whose file exists.
+  ///
+  /// @throws DiskFailureException if the disk has failed in the background. No segment is created
+  ///   or deleted afterwards, so the caller would wait for ever
   public long firstSegment() {
+    segments.requireHealthy();
     return segments.firstOnDisk();
   }
 
@@ -320,7 +324,9 @@ public final class Wal implements AutoCloseable {
   /// @param savesSpace whether the next spare waits until this segment is deleted, so that the log
   ///   does not grow. It waits at most until the following segment is half full
   /// @return whether there is a spare
+  /// @throws DiskFailureException as [#firstSegment]
   public boolean endSegment(long segment, boolean savesSpace) {
+    segments.requireHealthy();
     boolean hasSpare = segments.hasSpare();
     if (hasSpare) {
       defersSpare = savesSpace;

@@ -54,6 +54,20 @@ class DiskFaultTest {
   }
 
   @Test
+  void who_waits_for_a_segment_learns_of_a_failure_in_the_background() {
+    TestLog log = TestLog.create(disk).appendIntoNextSegment();
+    disk.plan(FaultPlan.failOnce(operation -> operation.kind() == Kind.SYNC));
+
+    log.dropBefore(2);
+
+    assertThatThrownBy(() -> log.wal().firstSegment())
+        .isInstanceOf(DiskFailureException.class)
+        .hasMessageContaining("cannot delete old segments");
+    assertThatThrownBy(() -> log.wal().endSegment(2, false))
+        .isInstanceOf(DiskFailureException.class);
+  }
+
+  @Test
   void records_read_after_a_failed_sync_are_made_durable_first() {
     TestLog log = TestLog.create(disk).append(10);
     disk.plan(FaultPlan.failOnce(operation -> operation.kind() == Kind.SYNC));

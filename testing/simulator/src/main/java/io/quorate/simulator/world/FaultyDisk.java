@@ -182,6 +182,19 @@ public final class FaultyDisk {
     });
   }
 
+  /// Fails one sync of the log's manifest, after so many have succeeded.
+  void failSyncOfManifest(int successes) {
+    int[] seen = {0};
+    content.plan(operation -> {
+      boolean fails =
+          operation.kind() == Operation.Kind.SYNC
+              && operation.file().contains("manifest")
+              && seen[0]++ == successes;
+      failed |= fails;
+      return fails ? Fault.FAILURE : Fault.NONE;
+    });
+  }
+
   /// Leaves no space for further files.
   public void fill() {
     failed = true;

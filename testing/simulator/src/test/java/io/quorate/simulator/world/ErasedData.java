@@ -31,6 +31,7 @@ public final class ErasedData {
   private static final Rule IS_CLEANED = new Rule("LowDisksAreCleaned");
   private static final Rule IS_LIMITED = new Rule("ErasuresAreRateLimited");
   private static final Rule SPARES_OTHERS = new Rule("ErasuresSpareOthers");
+  private static final Rule STOPS = new Rule("FailedLogsStopTheirNode");
   private static final Rule SERVE = new Rule("AllNodesServe");
   private static final int SEGMENT_BYTES = 256 << 10;
   private static final Duration SOON = Duration.ofSeconds(60);
@@ -61,7 +62,10 @@ public final class ErasedData {
     ABSENCE,
 
     /// An erasure takes more than ten minutes.
-    SLOW
+    SLOW,
+
+    /// The disk of an idle node fails while its log creates or deletes a segment.
+    FAILURE
   }
 
   private final World world;
@@ -127,6 +131,7 @@ public final class ErasedData {
       case TIGHT -> eraseOnTightDisk();
       case ABSENCE -> eraseWithoutFollower();
       case SLOW -> eraseSlowly();
+      case FAILURE -> eraseOnFailingDisk();
     }
     world.machines().forEach(this::restart);
     write(world.group(), 1);
@@ -273,6 +278,7 @@ public final class ErasedData {
       writeSecret(secret, 5);
       execute(tenant, new Command.DeleteRange(Bytes.utf8(secret)));
       compact();
+      awaitSpareSegments(); // the disk must hold two
       disk.resize((disk.usedBytes() + roomBytes) * 4 / 3); // a quarter is the margin
       List<EraseResult> results = requestErasure(machine);
       world.await(
@@ -322,6 +328,30 @@ public final class ErasedData {
     List<EraseResult> next = requestErasure(machine);
     world.advance(SOON.multipliedBy(2));
     IS_LIMITED.require(next.isEmpty(), "the next erasure has ended: %s", next);
+  }
+
+  private void eraseOnFailingDisk() {
+    String secret = "#on the failing disk#";
+    Machine machine = world.machine(1);
+    NodeProcess process = machine.node().orElseThrow();
+    writeSecret(secret, 5);
+    execute(tenant, new Command.DeleteRange(Bytes.utf8(secret)));
+    compact();
+    awaitSpareSegments();
+    machine.disk().failSyncOfManifest(random.nextInt(2));
+    List<EraseResult> results = requestErasure(machine);
+    world.advance(SOON);
+    STOPS.require(process.hasExited(), "the node runs, and the erasure's result is %s", results);
+
+    machine.heal();
+    machine.start();
+    world.await("ReplicasCatchUp", SOON, tenant::isConverged);
+    awaitSuccess(requestErasure(machine));
+    requireGone(machine, secret);
+  }
+
+  private void awaitSpareSegments() {
+    world.advance(Duration.ofSeconds(1));
   }
 
   private List<EraseResult> requestErasure(Machine machine) {
