@@ -410,6 +410,11 @@ final class NodeDriver {
     }
 
     @Override
+    public void requireHealthy() {
+      directory.content().wal().requireHealthy();
+    }
+
+    @Override
     public boolean full() {
       boolean full = logIsFull();
       if (full && System.nanoTime() - retriedAt > FULL_DISK_RETRY.toNanos()) {

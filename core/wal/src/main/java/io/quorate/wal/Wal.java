@@ -309,12 +309,16 @@ public final class Wal implements AutoCloseable {
     segments.dropBefore(segment);
   }
 
-  /// The oldest segment whose file exists.
+  /// Reports a failure of the disk during the creation or deletion of a segment, which otherwise
+  /// shows only at the next [#append]. May be called by any thread.
   ///
-  /// @throws DiskFailureException if the disk has failed in the background. No segment is created
-  ///   or deleted afterwards, so the caller would wait for ever
-  public long firstSegment() {
+  /// @throws DiskFailureException if there was one
+  public void requireHealthy() {
     segments.requireHealthy();
+  }
+
+  /// The oldest segment whose file exists.
+  public long firstSegment() {
     return segments.firstOnDisk();
   }
 
@@ -324,9 +328,7 @@ public final class Wal implements AutoCloseable {
   /// @param savesSpace whether the next spare waits until this segment is deleted, so that the log
   ///   does not grow. It waits at most until the following segment is half full
   /// @return whether there is a spare
-  /// @throws DiskFailureException as [#firstSegment]
   public boolean endSegment(long segment, boolean savesSpace) {
-    segments.requireHealthy();
     boolean hasSpare = segments.hasSpare();
     if (hasSpare) {
       defersSpare = savesSpace;

@@ -54,17 +54,16 @@ class DiskFaultTest {
   }
 
   @Test
-  void who_waits_for_a_segment_learns_of_a_failure_in_the_background() {
+  void a_failure_in_the_background_shows_without_a_write() {
     TestLog log = TestLog.create(disk).appendIntoNextSegment();
     disk.plan(FaultPlan.failOnce(operation -> operation.kind() == Kind.SYNC));
+    log.wal().requireHealthy();
 
     log.dropBefore(2);
 
-    assertThatThrownBy(() -> log.wal().firstSegment())
+    assertThatThrownBy(() -> log.wal().requireHealthy())
         .isInstanceOf(DiskFailureException.class)
         .hasMessageContaining("cannot delete old segments");
-    assertThatThrownBy(() -> log.wal().endSegment(2, false))
-        .isInstanceOf(DiskFailureException.class);
   }
 
   @Test

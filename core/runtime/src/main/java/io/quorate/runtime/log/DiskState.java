@@ -80,7 +80,9 @@ public final class DiskState {
     return log.reserveExhausted() ? LogSpace.VOTES : LogSpace.ENTRIES;
   }
 
+  /// Throws if the log has failed. A node that has nothing to write would seem healthy otherwise.
   public void run(long now) {
+    log.requireHealthy();
     boolean hasRoom = !isFull();
     if (hasRoom != hadRoom) {
       hadRoom = hasRoom;

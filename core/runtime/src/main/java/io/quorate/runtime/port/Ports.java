@@ -86,6 +86,9 @@ public record Ports(
       return true;
     }
 
+    /// See [io.quorate.wal.Wal#requireHealthy].
+    default void requireHealthy() {}
+
     /// Whether the log has no room but the reserve, so that no commands must be taken.
     default boolean full() {
       return false;

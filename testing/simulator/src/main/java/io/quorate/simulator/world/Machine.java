@@ -465,11 +465,12 @@ public final class Machine {
     trace.add(Kind.FAULT, id.value(), how);
   }
 
-  /// Ends all faults of this machine.
+  /// Ends all faults of this machine. A node whose log has just failed stops now.
   void heal() {
     faults.heal();
     disk.heal();
     pace.heal();
+    node.ifPresent(running -> runIfAlive(running, running.log()::requireHealthy));
   }
 
   // ---- running processes

@@ -97,6 +97,11 @@ final class SimulatedLog implements Ports.Log {
   }
 
   @Override
+  public void requireHealthy() {
+    wal.requireHealthy();
+  }
+
+  @Override
   public boolean full() {
     if (wal.full() && background.isLogIdle()) {
       wal.retrySpare();
