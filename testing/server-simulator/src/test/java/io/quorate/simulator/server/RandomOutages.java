@@ -88,6 +88,21 @@ final class RandomOutages implements AutoCloseable {
     }
   }
 
+  /// The same for five members, of which the leader of the cluster state and another one are cut
+  /// off.
+  static void simulateLeaderInMinority(long seed) {
+    try (RandomOutages run = new RandomOutages(seed, 5, EngineName.RAFT)) {
+      run.cluster.found();
+      run.createKeyspaces();
+      run.world.advance(Duration.ofMillis(run.random.nextInt(1000)));
+      NodeId leader = run.cluster.leader(CLUSTER_STATE).life().machine().id();
+      run.separate(new TreeSet<>(List.of(leader, new NodeId(leader.value() % 5 + 1))), false);
+      run.world.advance(SETTLING);
+      run.world.network().heal();
+      run.checkHealthy();
+    }
+  }
+
   private void run() {
     cluster.found();
     createKeyspaces();
@@ -152,9 +167,12 @@ final class RandomOutages implements AutoCloseable {
         hit.add(member);
       }
     });
+    separate(hit, random.nextBoolean());
+  }
+
+  private void separate(Set<NodeId> hit, boolean isKill) {
     Set<NodeId> others = new TreeSet<>(zones.keySet());
     others.removeAll(hit);
-    boolean isKill = random.nextBoolean();
     for (NodeId member : hit) {
       if (isKill) {
         world.machine((int) member.value()).kill();

@@ -49,6 +49,9 @@ public final class ProgressMonitor implements Fitness.OfReplicas, MetricSource {
   /// one that executes the same long command has done so by then.
   private static final int LAG_PERIODS = 2;
 
+  /// Followers learn at most so many periods later than their leader that it has resigned.
+  private static final int NOTICE_PERIODS = 2;
+
   private final ServerContext server;
   private final Duration period;
   private final DiskMonitor disk;
@@ -66,6 +69,7 @@ public final class ProgressMonitor implements Fitness.OfReplicas, MetricSource {
 
   private long lastSample = -1;
   private long nextProbeAt;
+  private long followersKnowAt;
 
   /// Until then the member is starting, and its readiness keeps clients away.
   private boolean hadClusterState;
@@ -163,12 +167,23 @@ public final class ProgressMonitor implements Fitness.OfReplicas, MetricSource {
     vitals.symptoms().stream()
         .filter(symptom -> OF_DISK.contains(symptom) && delays.stalls(symptom))
         .forEach(stalls::add);
-    probation.update(comparison.outliers(), stalls, comparison.isToBlameForLink(), now);
+    probation.update(outliers(comparison, now), stalls, comparison.isToBlameForLink(), now);
     troubles = describe(vitals, stalls);
     if (probation.fitness() != own.fitness()) {
       log(probation.fitness());
     }
     own = new ProgressReport(probation.fitness(), probation.faultyFor(), vitals);
+  }
+
+  /// The followers of a leader that has lost its majority seem current until they notice that.
+  private Set<Symptom> outliers(PeerComparison comparison, long now) {
+    Set<Symptom> outliers = comparison.outliers();
+    if (server.cluster().status().engine().leads()) {
+      followersKnowAt = now + NOTICE_PERIODS * period.toNanos();
+    } else if (now < followersKnowAt) {
+      outliers.remove(Symptom.CLUSTER_STATE);
+    }
+    return outliers;
   }
 
   /// A stall or a wrong clock is a trouble even if no other member is better.
