@@ -252,6 +252,49 @@ class PagedKeysTest {
   }
 
   @Test
+  void the_end_of_a_lease_does_not_read_the_page_of_another_lease() throws IOException {
+    for (int others = 1; others < 70; others++) {
+      beginWithLeasesInFiles(others);
+      for (int key = others; key < others + 3; key++) {
+        apply(put(key, 2));
+      }
+      apply(new Command.RevokeLease(2));
+    }
+  }
+
+  @Test
+  void a_key_that_changes_its_lease_does_not_read_the_page_of_another_lease() throws IOException {
+    for (int others = 1; others < 70; others++) {
+      beginWithLeasesInFiles(others);
+      apply(put(others + 1, 4));
+      apply(put(others, 3));
+    }
+  }
+
+  /// Lease 1 has so many keys, and lease 2 the next one. For some number, a page of the lease index
+  /// begins with that key.
+  private void beginWithLeasesInFiles(int keys) throws IOException {
+    fill(300);
+    files.version = ClusterVersion.LATEST;
+    settle();
+    for (long lease = 1; lease <= 4; lease++) {
+      apply(new Command.GrantLease(lease, 10));
+    }
+    for (int i = 0; i < keys; i++) {
+      apply(put(i, 1));
+    }
+    apply(put(keys, 2));
+    apply(put(keys + 1, 2));
+    restart();
+    settle();
+    state.log().keyFiles().cache().evictIf(_ -> true);
+  }
+
+  private static Command.Put put(int key, long lease) {
+    return new Command.Put(key(key), Bytes.EMPTY, lease, false, false, false);
+  }
+
+  @Test
   void memory_and_the_reads_of_a_start_do_not_grow_with_the_keys() throws IOException {
     fill(30_000);
     assertThat(state.measureChangedPages() + state.store().residentMemory()).isLessThan(PAGE_BYTES);

@@ -314,15 +314,19 @@ public final class CommandExecution {
   }
 
   /// Deletes the first keys of a lease, one at a time: there may be millions.
+  ///
+  /// It looks for the next key before a deletion. Afterwards, the search from the deleted key may
+  /// begin in a page of other leases, which need not be in memory.
   private void deleteKeysOf(Lease lease, long keysMax) {
     Bytes key = keys.leases().next(lease.id(), Bytes.EMPTY);
     for (long left = keysMax; key != null && left > 0; left--) {
+      Bytes next = keys.leases().next(lease.id(), key);
       if (writer.hasTree()) {
         tree.deleteOwned(key);
       } else {
         var _ = writer.delete(new Command.DeleteRange(key));
       }
-      key = keys.leases().next(lease.id(), key);
+      key = next;
     }
   }
 

@@ -52,15 +52,16 @@ public final class LeaseIndex {
     }
   }
 
-  /// A key has another lease.
+  /// A key has another lease. The new entry is added first: a removal may give its place to a page
+  /// that is not in memory.
   ///
   /// @param before 0 for none, as in `after`
   void move(Bytes key, long before, long after) {
-    if (isComplete && before != 0) {
-      entries.remove(entry(before, key));
-    }
     if (isComplete && after != 0) {
       entries.add(entry(after, key));
+    }
+    if (isComplete && before != 0) {
+      entries.remove(entry(before, key));
     }
   }
 
