@@ -55,6 +55,12 @@ public interface Engine {
     return status().configuration().isQuorum(agrees);
   }
 
+  /// Whether a follower accepts entries although it lacks earlier ones. Then an entry may be
+  /// committed that no follower can execute.
+  default boolean acceptsAfterGaps() {
+    return false;
+  }
+
   /// Whether this node leads, and a member that is alive needs a snapshot, or has one and lacks the
   /// entries after it. If the log dropped those, the member would need another snapshot.
   default boolean hasCatchingUpFollower() {

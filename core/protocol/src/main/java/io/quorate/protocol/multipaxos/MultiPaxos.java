@@ -180,6 +180,11 @@ public final class MultiPaxos implements Engine {
   }
 
   @Override
+  public boolean acceptsAfterGaps() {
+    return true;
+  }
+
+  @Override
   public List<NodeId> leftBehind() {
     return proposer.leftBehind();
   }

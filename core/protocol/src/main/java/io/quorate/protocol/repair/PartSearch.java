@@ -278,6 +278,12 @@ public final class PartSearch {
     return effects;
   }
 
+  /// Members that have answered the last question may still get the part. As after a silent member,
+  /// the next rounds have short pauses.
+  public void keepWaiting() {
+    wasAnySilent = true;
+  }
+
   /// The answer to [SearchEffect.GiveUp].
   public List<SearchEffect> givenUp(boolean isDurable, Situation at) {
     if (!isDurable) {

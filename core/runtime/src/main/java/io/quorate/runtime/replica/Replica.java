@@ -302,6 +302,7 @@ public final class Replica<S extends StateMachine<R>, R> {
     }
     mailbox.activate();
     switch (message) {
+      case PeerMessage.Protocol _ when parts.standsAside() -> {}
       case PeerMessage.Protocol(_, var inner) -> driver.deliver(from, inner);
       case PeerMessage.Forward forward -> requests.commands().forwarded(from, forward);
       case PeerMessage.ForwardRefused refusal -> requests.commands().refusedByLeader(refusal);

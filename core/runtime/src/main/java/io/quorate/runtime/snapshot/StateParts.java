@@ -26,6 +26,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +51,7 @@ public final class StateParts {
   private final Snapshots snapshots;
   private final PartSearch search;
   private final PartSender sender;
+  private final StandAside standAside;
   private Optional<MissingParts> missing = Optional.empty();
 
   /// Whether the search is due, and waits for the end of a long command.
@@ -79,6 +81,12 @@ public final class StateParts {
         new PartSearch(
             context.self(), context.origin(), transfers.sourceTimeoutNanos(), PartSender::digest);
     this.sender = new PartSender(transfers);
+    this.standAside = new StandAside(engine, context.electionTimeoutNanos());
+  }
+
+  /// Whether the replica has to ignore its engine's messages; see [StandAside].
+  public boolean standsAside() {
+    return standAside.isAside(context.now());
   }
 
   /// Another member misses a part.
@@ -152,6 +160,7 @@ public final class StateParts {
     if (next.isEmpty()) {
       missing = Optional.empty();
       reportAt = Long.MAX_VALUE;
+      standAside.reset();
     }
     return next;
   }
@@ -173,13 +182,33 @@ public final class StateParts {
         case SearchEffect.Lost(var since) -> missing.orElseThrow().lost(since);
         case SearchEffect.NotFound(var silent, var undecided) -> {
           missing.orElseThrow().undecided(undecided);
-          missing.orElseThrow().notFoundWithout(silent);
+          missing.orElseThrow().notFoundWithout(awaited(silent, undecided));
           report(silent, undecided);
         }
         case SearchEffect.Take _, SearchEffect.TakeLate _ ->
             throw new IllegalStateException("there is no answer to take");
       }
     }
+  }
+
+  /// The members that may have a part, or get it. The damaged file has to stay while there are any.
+  private Set<NodeId> awaited(Set<NodeId> silent, Set<NodeId> undecided) {
+    if (!silent.isEmpty()) {
+      standAside.reset();
+      return silent;
+    }
+    boolean wasAside = standsAside();
+    List<NodeId> voters = standAside.awaited(undecided, context.now());
+    if (!voters.isEmpty()) {
+      search.keepWaiting();
+    }
+    if (standsAside() && !wasAside) {
+      LOG.warn(
+          "{}: no other member has executed the entries with a damaged part of the state. This"
+              + " member gives up the leadership, so that the others recover them from their logs",
+          context.names().of(group));
+    }
+    return new TreeSet<>(voters);
   }
 
   private Situation situation() {

@@ -19,6 +19,7 @@ import io.quorate.simulator.world.LastCopyIsKept;
 import io.quorate.simulator.world.LostValues;
 import io.quorate.simulator.world.RestoredVolumes;
 import io.quorate.simulator.world.StoppedLearner;
+import io.quorate.simulator.world.UnappliedValues;
 import io.quorate.simulator.world.Violation;
 import io.quorate.testsupport.defect.DefectSettings;
 import io.quorate.testsupport.defect.DefectSimulation;
@@ -61,6 +62,8 @@ public final class DefectRun implements DefectSimulation {
     } else if (numbers.is("erased")) {
       ErasedData.Story story = faults(defect, ErasedData.Story.class).iterator().next();
       return seed -> describe(ErasedData.run(seed, story));
+    } else if (numbers.is("unapplied")) {
+      return seed -> brokenRule(() -> UnappliedValues.run(seed, false));
     } else if (numbers.is("lost")) {
       return seed ->
           describe(LostValues.run(seed, faults(defect, LostValues.Trouble.class)).failure());

@@ -18,4 +18,9 @@ class LostValuesTest {
         });
     assertThat(losses.get()).as("comparisons with lost values").isPositive();
   }
+
+  @Test
+  void a_value_that_only_the_leader_has_executed_is_recovered_from_the_logs() {
+    Seeds.of(2, 8, 4).forEach(seed -> UnappliedValues.run(seed, seed % 2 == 0));
+  }
 }

@@ -37,6 +37,7 @@ import java.util.TreeMap;
 /// | `sessions` | 1 for clients that all read at the consistency level whose rule has to find the defect | 0 |
 /// | `slow` | the microseconds of processor time for a message, to simulate only the elections of the `groups` on three such nodes | 0 |
 /// | `tree` | 1 for clients with ZooKeeper's sessions and nodes | 0 |
+/// | `unapplied` | 1 to simulate a leader that loses a value which only it has executed | 0 |
 /// | `upgrade` | 1 to raise the cluster version | 0 |
 /// | `zab` | 1 to simulate processes that broadcast by that protocol instead of a cluster; the fault is a `BroadcastSimulation.Focus` | 0 |
 /// | `servers` | a workload of whole servers, or `leases`, for a test in `server-simulator` | none |
@@ -81,6 +82,7 @@ public record DefectSettings(Map<String, Integer> changed, String servers) {
           Map.entry("sessions", 0),
           Map.entry("slow", 0),
           Map.entry("tree", 0),
+          Map.entry("unapplied", 0),
           Map.entry("upgrade", 0),
           Map.entry("zab", 0));
 
