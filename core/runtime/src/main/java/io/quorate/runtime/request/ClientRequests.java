@@ -81,7 +81,8 @@ public final class ClientRequests<S extends StateMachine<R>, R> {
 
   // ---- time
 
-  /// Ends overdue requests, and asks the leader again if an answer is late.
+  /// Ends overdue requests, and asks the leader again if an answer is late. It then asks in each
+  /// heartbeat interval, since a link may lose most questions or their answers.
   public void expire(long now) {
     if (nextDeadline() - now > 0) {
       return;

@@ -37,10 +37,8 @@ public final class ReadQueue<S extends StateMachine<?>> {
 
   private long firstNumber;
 
-  /// When the batch was asked first, and last.
+  /// When the batch was asked first.
   private long askedAt;
-
-  private long repeatedAt;
 
   /// The answer is late, so the leader is asked for the same batch again.
   private boolean repeats;
@@ -90,7 +88,6 @@ public final class ReadQueue<S extends StateMachine<?>> {
       return OptionalLong.empty();
     }
     number++;
-    repeatedAt = now;
     if (!repeats) {
       asked = gathering;
       gathering = new ArrayList<>();
@@ -110,13 +107,13 @@ public final class ReadQueue<S extends StateMachine<?>> {
     repeats = false;
   }
 
-  /// Repeats the batch that is being asked if that was last done before `then`.
+  /// Repeats the batch that is being asked if that was first done before `then`.
   ///
-  /// @return whether this call has caused a repetition
+  /// @return whether this call has caused its first repetition
   public boolean repeatIfOlderThan(long then) {
-    boolean isDue = !repeats && !asked.isEmpty() && repeatedAt - then < 0;
+    boolean isDue = !repeats && !asked.isEmpty() && askedAt - then < 0;
     repeats |= isDue;
-    return isDue;
+    return isDue && number == firstNumber;
   }
 
   public void refused(long refusedNumber) {

@@ -156,6 +156,25 @@ class ReplicaTest {
     assertThat(delays.failedReads()).hasValue(1);
   }
 
+  @Test
+  void a_late_read_is_repeated_in_each_heartbeat_interval_and_counts_once() {
+    begin(EngineName.RAFT, SELF, TWO);
+    replica.receive(TWO, new PeerMessage.Protocol(GROUP, new RaftMessage.Heartbeat(5, 1, 0)));
+    sync();
+    replica.query(Consistency.LINEARIZABLE, _ -> true, (_, _) -> 0, outcomes::add, _ -> {});
+    run();
+    now += OPTIONS.engineOptions().electionTimeout().toNanos() / 2;
+
+    for (int i = 0; i < 3; i++) {
+      sent.clear();
+      now += OPTIONS.engineOptions().heartbeatInterval().toNanos();
+      run();
+      assertThat(sent)
+          .anyMatch(each -> each instanceof PeerMessage.Protocol(_, RaftMessage.ReadIndex _));
+    }
+    assertThat(shared.context().delays().slowReadIndexes()).hasValue(1);
+  }
+
   @ParameterizedTest
   @EnumSource
   void a_heartbeat_is_late_after_more_than_two_intervals(EngineName engine) {
