@@ -55,9 +55,9 @@ public interface Engine {
     return status().configuration().isQuorum(agrees);
   }
 
-  /// Whether a follower accepts entries although it lacks earlier ones. Then an entry may be
-  /// committed that no follower can execute.
-  default boolean acceptsAfterGaps() {
+  /// Whether the other voters may hold committed entries after gaps in their logs, and could fill
+  /// these gaps under a leader of their own.
+  default boolean canOthersFillGaps() {
     return false;
   }
 

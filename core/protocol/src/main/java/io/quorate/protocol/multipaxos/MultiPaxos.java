@@ -180,8 +180,9 @@ public final class MultiPaxos implements Engine {
   }
 
   @Override
-  public boolean acceptsAfterGaps() {
-    return true;
+  public boolean canOthersFillGaps() {
+    Predicate<NodeId> isOther = voter -> !voter.equals(self);
+    return isPrepareQuorum(isOther) && isAcceptQuorum(isOther);
   }
 
   @Override

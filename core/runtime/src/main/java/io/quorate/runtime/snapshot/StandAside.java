@@ -17,8 +17,8 @@ final class StandAside {
   /// In election timeouts. A new leader takes a moment to learn what its followers hold.
   private static final int WAIT_TIMEOUTS = 2;
 
-  /// In election timeouts: enough to step down, and for some elections.
-  private static final int ASIDE_TIMEOUTS = 10;
+  /// In election timeouts. A candidate that needs a snapshot gives up, and may be first many times.
+  private static final int ASIDE_TIMEOUTS = 60;
 
   private sealed interface Stage {}
 
@@ -56,10 +56,9 @@ final class StandAside {
     Engine.Status status = engine.status();
     List<NodeId> others =
         status.configuration().voters().stream().filter(it -> !it.equals(status.self())).toList();
-    if (!engine.acceptsAfterGaps()
+    if (!engine.canOthersFillGaps()
         || !status.configuration().isVoter(status.self())
-        || !undecided.containsAll(others)
-        || !engine.isQuorum(others::contains)) {
+        || !undecided.containsAll(others)) {
       return List.of();
     }
     if (stage instanceof Aside) {

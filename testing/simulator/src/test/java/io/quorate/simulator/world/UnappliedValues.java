@@ -40,8 +40,10 @@ public final class UnappliedValues {
         leader.start();
       }
       world.await("ReplicasCatchUp", SOON, world::isConverged);
-      var _ = world.group().isIntact(); // finds damage that nobody has read yet
-      world.advance(Duration.ofSeconds(5));
+      // A read ends at the first damage that nobody has found yet.
+      for (int reads = 0; reads < 2 && !world.group().isIntact(); reads++) {
+        world.advance(Duration.ofSeconds(5));
+      }
       DAMAGE_IS_REPAIRED.require(world.group().isIntact(), "a value cannot be read");
     } finally {
       world.discard();
