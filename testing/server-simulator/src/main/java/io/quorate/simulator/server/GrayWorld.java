@@ -3,6 +3,8 @@ package io.quorate.simulator.server;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.KeyspaceOptions;
 import io.quorate.client.PlacementOptions;
+import io.quorate.memory.MemoryTable;
+import io.quorate.memory.Share;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.simulator.Failure;
@@ -42,6 +44,7 @@ final class GrayWorld extends SimulatedCluster {
   /// For odd seeds. With the others, a sick member still has its replicas when it heals.
   static final Duration REPLACE_AFTER = Duration.ofSeconds(10);
 
+  private static final int TENANTS_IN_TINY_MEMORY = 5;
   private static final Duration PAUSE_PER_TENANT = Duration.ofMillis(600);
   private static final int PAUSES_MAX = 5;
   private static final Duration BURST_INTERVAL = Duration.ofSeconds(1);
@@ -75,6 +78,15 @@ final class GrayWorld extends SimulatedCluster {
   @Override
   StoreOptions files() {
     return SimulatedServer.SMALL_FILES;
+  }
+
+  /// Each tenant has as much room for changed pages as in a small cluster. With less than a page,
+  /// every command waits for a write, and a server applies hardly more than its clients send.
+  @Override
+  MemoryTable memory() {
+    MemoryTable tiny = super.memory();
+    int factor = hasTenants() ? Math.ceilDiv(scenario.clients(), TENANTS_IN_TINY_MEMORY) : 1;
+    return tiny.with(Share.PAGES, factor * tiny.bytes(Share.PAGES));
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.grpc.Attributes;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
+import io.quorate.memory.MemoryTable;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineName;
@@ -107,6 +108,13 @@ class SimulatedCluster implements Application, Cluster<Machine>, AutoCloseable {
     return StoreOptions.DEFAULT;
   }
 
+  /// The accounts of a server.
+  MemoryTable memory() {
+    return files().equals(StoreOptions.DEFAULT)
+        ? SimulatedServer.USUAL_MEMORY
+        : SimulatedServer.TINY_MEMORY;
+  }
+
   // ---- Application
 
   /// Further keyspaces begin at the old revision, too, unless the cluster version is pinned.
@@ -161,6 +169,7 @@ class SimulatedCluster implements Application, Cluster<Machine>, AutoCloseable {
             Duration.ofMillis(settings.times().requestMillis()),
             this::joining,
             files(),
+            memory(),
             world.newRandom("server " + node.id())));
   }
 

@@ -43,10 +43,10 @@ final class SimulatedServer extends SimulatedScheduler {
   /// A file is little longer than one write, so its end mostly waits in memory for the next write.
   static final StoreOptions UNFINISHED_FILES = new StoreOptions(256, 2048, 2400, 6000, 0);
 
-  private static final MemoryTable USUAL_MEMORY = MemoryTable.ofHeap(1L << 30);
+  static final MemoryTable USUAL_MEMORY = MemoryTable.ofHeap(1L << 30);
 
   /// Few pages are cached, and commands often wait for their writes.
-  private static final MemoryTable TINY_MEMORY =
+  static final MemoryTable TINY_MEMORY =
       USUAL_MEMORY.with(Share.CACHES, 8 << 10).with(Share.PAGES, 48 << 10);
 
   private static final Rule QUEUED = new Rule("KeyspacesWithWorkAreQueued");
@@ -65,6 +65,7 @@ final class SimulatedServer extends SimulatedScheduler {
       Duration requestTimeout,
       LongSupplier newIds,
       StoreOptions files,
+      MemoryTable memory,
       RandomGenerator random) {
     super(life, random);
     this.life = life;
@@ -79,7 +80,7 @@ final class SimulatedServer extends SimulatedScheduler {
             this,
             requestTimeout,
             newIds,
-            new MemoryAccounts(files.equals(StoreOptions.DEFAULT) ? USUAL_MEMORY : TINY_MEMORY),
+            new MemoryAccounts(memory),
             files,
             this::runInBackground);
     this.services = new InProcessServer(core, life::runAsReader);
