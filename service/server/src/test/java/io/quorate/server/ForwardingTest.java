@@ -42,12 +42,15 @@ import io.quorate.client.connection.Channels;
 import io.quorate.testsupport.AgeSeed;
 import io.quorate.testsupport.SlowTest;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -300,6 +303,37 @@ class ForwardingTest {
     assertThat(post(0, "json", "/v3/lease/keepalive", "{\"ID\":5}{\"ID\":5}").body().lines())
         .hasSize(2)
         .allMatch(line -> line.contains("\"TTL\":\"600\""));
+  }
+
+  /// An election without a leader has no answer, so the response never begins. An observer holds
+  /// four times its name. The request itself counts once more, for some seconds after its end.
+  @Test
+  void json_streams_end_if_their_clients_leave_before_the_first_answer() throws Exception {
+    cluster.create("left", 1);
+    TestServer replica = cluster.server(1);
+    String clientBytes = "quorate_memory_bytes{account=\"clients\"}";
+    int nameBytes = 300_000;
+    String json = "{\"name\":\"%s\"}".formatted("YWFh".repeat(nameBytes / 3));
+    String whole = "Content-Length: %d\r\n\r\n%s".formatted(json.length(), json);
+    String open = "Transfer-Encoding: chunked\r\n\r\n%x\r\n%s\r\n".formatted(json.length(), json);
+
+    try (Socket _ = observe(whole, false);
+        Socket _ = observe(whole, true);
+        Socket _ = observe(open, false);
+        Socket _ = observe(open, true)) {
+      replica.await("four observers", () -> replica.metric(clientBytes) >= 20 * nameBytes);
+    }
+
+    replica.await("the end of all observers", () -> replica.metric(clientBytes) < 6 * nameBytes);
+  }
+
+  /// @param resets whether closing the socket resets the connection
+  private static Socket observe(String endOfRequest, boolean resets) throws IOException {
+    String head = "POST /v3/election/observe HTTP/1.1\r\nHost: a\r\nquorate-keyspace: left\r\n";
+    Socket client = new Socket("127.0.0.1", cluster.endpoint(0).port());
+    client.setSoLinger(resets, 0);
+    client.getOutputStream().write((head + endOfRequest).getBytes(StandardCharsets.US_ASCII));
+    return client;
   }
 
   @Test

@@ -43,4 +43,26 @@ class HalfCloseTest {
           .contains("quorate_client_connections");
     }
   }
+
+  @Test
+  void a_stream_without_an_answer_ends(@TempDir Path folder) throws IOException {
+    try (TestServer server = TestServer.alone(folder, TestServer.TIGHT)) {
+      assertThat(ask(server.get("/version").uri(), post("/v3/watch", "{}"))).isEmpty();
+    }
+  }
+
+  @Test
+  void requests_behind_a_stream_are_answered(@TempDir Path folder) throws IOException {
+    try (TestServer server = TestServer.alone(folder, TestServer.TIGHT);
+        Socket socket = new Socket("127.0.0.1", server.port())) {
+      String renewal = post("/v3/lease/keepalive", "{\"ID\":7}");
+      String refused = renewal.replace("Host:", "quorate-keyspace: absent\r\nHost:");
+      String last = "GET /version HTTP/1.0\r\n\r\n";
+      socket.setSoTimeout(14_000);
+      socket.getOutputStream().write((renewal + refused + renewal + last).getBytes(UTF_8));
+
+      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+          .containsSubsequence("\"ID\":\"7\"", "absent", "\"ID\":\"7\"", "etcdserver");
+    }
+  }
 }

@@ -76,6 +76,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /// Whether [#head] begins a stream of requests. It is decided once, since a chunk can be a byte.
   private boolean isStreamed;
 
+  /// Whether the last request that was passed to the handler has a stream of answers.
+  private boolean expectsStream;
+
   private boolean readRequested;
 
   /// Whether the client has closed the connection, or only its sending side.
@@ -161,7 +164,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
     boolean waitsLong = onClose != null && awaitsAnswer;
     boolean needsInput = onClose == null && readRequested;
-    if (stream != null) {
+    if (stream != null || (waitsLong && expectsStream)) {
       long request = requests;
       Runnable end =
           () -> {
@@ -246,7 +249,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     body.append(part);
     isOpen = !(part instanceof LastHttpContent);
     readOn(context);
-    if (!isOpen && stream != null) {
+    if (!isOpen && (stream != null || onClose != null)) {
       requestRead(context); // to notice when the client closes the connection
     }
   }
@@ -315,6 +318,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
     try {
       QueryStringDecoder uri = new QueryStringDecoder(request.uri());
+      expectsStream = handler.takesStreams(uri.path());
       handler.handle(
           new Request(
               request.method(),
@@ -398,7 +402,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void onClose(Runnable action) {
-      request.release(); // the action will drop it
       context.executor().execute(() -> watchClient(context, number, action));
     }
 
@@ -462,7 +465,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     boolean isChunked = head == null || !head.protocolVersion().equals(HttpVersion.HTTP_1_0);
     closeAfterResponse |= !isChunked; // the end of the connection ends the response
     writer.begin(context, head, isChunked, closeAfterResponse);
-    requestRead(context); // otherwise nobody notices when the client closes the connection
+    if (onClose == null) {
+      requestRead(context); // otherwise nobody notices when the client closes the connection
+    }
   }
 
   /// Sends the response to a request unless it was already answered. If this fails, the connection
@@ -539,9 +544,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
     if (onClose != null) {
       onClose.run();
-    }
-    if (reader != null && stream == null) {
-      reader.accept(Optional.empty());
     }
   }
 

@@ -213,6 +213,7 @@ public final class JsonGateway {
       return;
     }
     JsonStream<A> answers = new JsonStream<>(reply, message);
+    reply.onClose(answers::clientLeft); // the first answer may never come
     StreamCall<Q, A> call = new StreamCall<>(method, head, answers);
     begin(call);
     answers.begin(call.requests());
@@ -275,6 +276,7 @@ public final class JsonGateway {
 
       @Override
       public void onAbandon(Runnable action) {
+        reply.drop(); // the action will drop the request
         reply.onClose(action);
       }
     };

@@ -24,6 +24,7 @@ final class JsonStream<A> implements Answers<A> {
   private final Function<A, Message> message;
   private volatile @Nullable Requests<?> requests;
   private volatile boolean hasEnded;
+  private volatile boolean hasClientLeft;
 
   // Used by one thread at a time, like all answers.
   private @Nullable ResponseStream stream;
@@ -36,8 +37,16 @@ final class JsonStream<A> implements Answers<A> {
   /// Sets the call to notify when the client is ready or has gone.
   void begin(Requests<?> call) {
     requests = call;
-    if (hasEnded) {
+    if (hasEnded || hasClientLeft) {
       call.cancel();
+    }
+  }
+
+  /// Cancels the call, also one that has not begun yet.
+  void clientLeft() {
+    if (!hasClientLeft) {
+      hasClientLeft = true;
+      Optional.ofNullable(requests).ifPresent(Requests::cancel);
     }
   }
 
@@ -46,8 +55,7 @@ final class JsonStream<A> implements Answers<A> {
     if (known == null) {
       known =
           responder.stream(
-              () -> Optional.ofNullable(requests).ifPresent(Requests::ready),
-              () -> Optional.ofNullable(requests).ifPresent(Requests::cancel));
+              () -> Optional.ofNullable(requests).ifPresent(Requests::ready), this::clientLeft);
       stream = known;
     }
     return known;

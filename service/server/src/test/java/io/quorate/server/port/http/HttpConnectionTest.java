@@ -228,6 +228,19 @@ class HttpConnectionTest {
   }
 
   @Test
+  void the_request_of_a_closed_connection_counts_until_its_handler_drops_it() {
+    ask();
+    Responder reply = replies.removeFirst();
+    reply.onClose(() -> {});
+    assertThat(reply.claim(100_000)).isTrue();
+    client.pipeline().fireChannelInactive();
+    assertThat(memory.bytes()).isEqualTo(100_000);
+
+    reply.drop();
+    assertThat(memory.bytes()).isZero();
+  }
+
+  @Test
   void a_stream_ends_soon_after_a_half_close() {
     client.freezeTime();
     ask();
