@@ -309,7 +309,7 @@ public final class EtcdBackup implements Backup {
   public Optional<String> doubt() {
     return isOurs && digest.isEmpty() && KeyDigest.isNeededAt(revision)
         ? Optional.of(
-            "%s may lack keys, because a release before 0.7 has copied it above revision 2,147,483,648; compare the number of keys with another source"
+            "%s may lack keys, because a release before 0.7 has copied it above revision 2,147,483,648; compare the number of keys with another source, or run 'quorate archive verify' if it is from an archive"
                 .formatted(label()))
         : Optional.empty();
   }

@@ -276,7 +276,7 @@ final class PointWriter {
       return "objects have disappeared (keyspaces that wait for a new base: %d)".formatted(broken);
     }
     return point.doubtfulUntil().equals(point.stamp())
-        ? "bases from a release before 0.7 may lack keys, and are replaced when the members are upgraded"
+        ? "bases from a release before 0.7 may lack keys, and the running archiver replaces them soon after all members run 0.7"
         : bases.problem().or(chains::problem).or(retention::problem).orElse("");
   }
 

@@ -37,7 +37,10 @@ record ArchiveRules(ClusterView view) {
               CHECK_ARCHIVER));
     }
     if (!problem.isEmpty()) {
-      return Stream.of(ofCluster(subject + " fails: " + problem, CHECK_ARCHIVER));
+      // An archive with a recent point is not retired.
+      boolean hasPoints = archive.decodedCoverage().getSpansCount() > 0;
+      return Stream.of(
+          ofCluster(subject + " fails: " + problem, hasPoints ? SEE_LOG : CHECK_ARCHIVER));
     }
     if (archive.behind().contains(ArchiveList.ALL_KEYSPACES)) {
       return Stream.of(

@@ -119,7 +119,9 @@ record GroupRules(ClusterView view, Planner planner, GroupView group) {
     if (!down.isEmpty()) {
       steps.add("start " + down);
     }
-    if (group.placement().replicas() == 0) {
+    if (!group.hasMajority()) {
+      steps.add("check the network"); // its leader has not stepped down yet, but can change nothing
+    } else if (group.placement().replicas() == 0) {
       steps.add(
           down.isEmpty() ? "wait for the change of the members" : "use 'quorate member remove'");
     } else {

@@ -182,6 +182,30 @@ class DiagnosisTest {
   }
 
   @Test
+  void nobody_is_told_to_forget_an_archive_that_gets_points() {
+    ArchiveCoverage coverage =
+        ArchiveCoverage.newBuilder()
+            .setProblem("bases may lack keys")
+            .addSpans(ArchiveCoverage.Span.newBuilder().setKeyspace("shop"))
+            .build();
+    var entry =
+        new ArchiveList.Entry(
+            "s3://b", NOW, Duration.ofMinutes(1), List.of(), Bytes.wrap(coverage.toByteArray()));
+    archives = new ArchiveList(new TreeMap<>(Map.of(entry.location(), entry)), List.of());
+    assertThat(findings()).singleElement().asString().contains("lack").doesNotContain("forget");
+  }
+
+  @Test
+  void a_leader_without_a_majority_is_not_asked_for_a_removal_or_a_restore() {
+    contacts.put(N2, Contact.SILENT);
+    contacts.put(N3, Contact.SILENT);
+    assertThat(findings())
+        .filteredOn(line -> line.startsWith("UNDER_REPLICATED"))
+        .hasSize(3)
+        .allMatch(line -> line.endsWith("has 1 of 3 voters; start n2, n3, or check the network"));
+  }
+
+  @Test
   void an_archive_is_behind_as_a_whole_or_for_some_keyspaces() {
     report(Duration.ofMinutes(1));
     assertThat(findings()).isEmpty();
