@@ -305,32 +305,35 @@ class ForwardingTest {
         .allMatch(line -> line.contains("\"TTL\":\"600\""));
   }
 
-  /// An election without a leader has no answer, so the response never begins. An observer holds
-  /// four times its name. The request itself counts once more, for some seconds after its end.
+  /// An election without a leader has no answer, so the response never begins.
   @Test
-  void json_streams_end_if_their_clients_leave_before_the_first_answer() throws Exception {
-    cluster.create("left", 1);
-    TestServer replica = cluster.server(1);
-    String clientBytes = "quorate_memory_bytes{account=\"clients\"}";
-    int nameBytes = 300_000;
-    String json = "{\"name\":\"%s\"}".formatted("YWFh".repeat(nameBytes / 3));
+  void json_streams_end_if_their_clients_leave_before_the_first_answer(@TempDir Path folder)
+      throws IOException {
+    String json = "{\"name\":\"YQ==\"}";
     String whole = "Content-Length: %d\r\n\r\n%s".formatted(json.length(), json);
     String open = "Transfer-Encoding: chunked\r\n\r\n%x\r\n%s\r\n".formatted(json.length(), json);
+    String held = "quorate_memory_bytes{account=\"clients\"}";
+    int callBytes = 8000;
+    try (PlacedCluster own = new PlacedCluster(3, folder)) {
+      own.create("left", 1);
+      TestServer replica = own.server(1);
+      int port = own.endpoint(0).port();
 
-    try (Socket _ = observe(whole, false);
-        Socket _ = observe(whole, true);
-        Socket _ = observe(open, false);
-        Socket _ = observe(open, true)) {
-      replica.await("four observers", () -> replica.metric(clientBytes) >= 20 * nameBytes);
+      try (Socket _ = observe(port, whole, false);
+          Socket _ = observe(port, whole, true);
+          Socket _ = observe(port, open, false);
+          Socket _ = observe(port, open, true)) {
+        replica.await("four observers", () -> replica.metric(held) > 4 * callBytes);
+      }
+
+      replica.await("the end of all observers", () -> replica.metric(held) < callBytes);
     }
-
-    replica.await("the end of all observers", () -> replica.metric(clientBytes) < 6 * nameBytes);
   }
 
   /// @param resets whether closing the socket resets the connection
-  private static Socket observe(String endOfRequest, boolean resets) throws IOException {
+  private static Socket observe(int port, String endOfRequest, boolean resets) throws IOException {
     String head = "POST /v3/election/observe HTTP/1.1\r\nHost: a\r\nquorate-keyspace: left\r\n";
-    Socket client = new Socket("127.0.0.1", cluster.endpoint(0).port());
+    Socket client = new Socket("127.0.0.1", port);
     client.setSoLinger(resets, 0);
     client.getOutputStream().write((head + endOfRequest).getBytes(StandardCharsets.US_ASCII));
     return client;
