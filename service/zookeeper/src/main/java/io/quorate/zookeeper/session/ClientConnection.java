@@ -54,9 +54,6 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
   private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
-  /// The zxid in answers that do not depend on a state.
-  private static final long NO_ZXID = 0;
-
   /// The memory of a waiting request without its content.
   private static final long REQUEST_BYTES = 128;
 
@@ -362,18 +359,18 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
       switch (request) {
         case Request.Authenticate(var scheme, var proof) -> {
           identities.authenticate(scheme, proof);
-          answerAtOnce(new Answer(xid, NO_ZXID, Answer.Body.EMPTY));
+          answerAtOnce(new Answer(xid, Answer.NO_ZXID, Answer.Body.EMPTY));
         }
         case Request.Sasl(var token) -> {
           Optional<Bytes> next = identities.logIn(token);
-          answerAtOnce(new Answer(xid, NO_ZXID, out -> out.buffer(next)));
+          answerAtOnce(new Answer(xid, Answer.NO_ZXID, out -> out.buffer(next)));
         }
         // Clients ignore the answers to these, and would go on as if they had succeeded.
         case Request.Refused _
             when Operation.setsWatches(operation) || operation == Operation.AUTH.code() ->
             close("its watches or credentials are malformed or too long");
         case Request.Ping _, Request.InOrder _ when !identities.suffice() -> {
-          answerAtOnce(new Answer(xid, NO_ZXID, TreeError.AUTH_REQUIRED));
+          answerAtOnce(new Answer(xid, Answer.NO_ZXID, TreeError.AUTH_REQUIRED));
           closeAfterAnswers("it has not authenticated (--zookeeper-require-auth)");
         }
         case Request.Ping() -> answerAtOnce(new Answer(xid, outbox.zxid(), Answer.Body.EMPTY));
@@ -389,7 +386,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
                     heard));
       }
     } catch (ClientIdentities.RefusedException e) {
-      answerAtOnce(new Answer(xid, NO_ZXID, TreeError.AUTH_FAILED));
+      answerAtOnce(new Answer(xid, Answer.NO_ZXID, TreeError.AUTH_FAILED));
       closeAfterAnswers(String.valueOf(e.getMessage()));
     }
   }

@@ -71,7 +71,8 @@ final class Outbox {
     send(out -> writeEvents(Long.MAX_VALUE, out));
   }
 
-  /// Sends answers that were prepared, with the events between them and after them.
+  /// Sends answers that were prepared, with the events between them and after them. One that shows
+  /// no state, such as a refusal, repeats the last zxid, so that the client never goes back.
   ///
   /// @return the length of each answer
   int[] answer(List<Answer> answers) {
@@ -79,7 +80,7 @@ final class Outbox {
     isHolding = false;
     send(out -> {
       for (int i = 0; i < sizes.length; i++) {
-        Answer answer = answers.get(i);
+        Answer answer = answers.get(i).orAt(zxid);
         writeEvents(answer.zxid(), out);
         sizes[i] = answer.writeTo(out);
         zxid = Math.max(zxid, answer.zxid());

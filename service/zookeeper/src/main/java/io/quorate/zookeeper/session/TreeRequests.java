@@ -58,10 +58,10 @@ final class TreeRequests {
       case Request.Write _, Request.Sync _ when session.isReadOnly() ->
           then.accept(
               batch.stream()
-                  .map(each -> new Answer(each.xid(), 0, TreeError.NOT_READ_ONLY))
+                  .map(each -> new Answer(each.xid(), Answer.NO_ZXID, TreeError.NOT_READ_ONLY))
                   .toList());
       case Request.CloseSession() when session.isReadOnly() ->
-          then.accept(List.of(new Answer(first.xid(), 0, Answer.Body.EMPTY)));
+          then.accept(List.of(new Answer(first.xid(), Answer.NO_ZXID, Answer.Body.EMPTY)));
       case Request.Write _ -> write(batch, then);
       case Request.Local _ -> local.execute(batch, then);
       case Request.Sync(var path) -> sync(first.xid(), path, then);
@@ -145,17 +145,15 @@ final class TreeRequests {
     Iterator<TreeAnswer> next = results.iterator();
     List<Answer> answers = new ArrayList<>();
     List<TreeAudit.Write> audited = new ArrayList<>();
-    long zxid = 0;
     for (Received request : batch) {
       if (isAllowed.test(request)) {
         TreeAnswer result = next.next();
-        zxid = result.zxid();
         answers.add(Results.answer(request.xid(), write(request), result));
         if (audit.records(request)) {
           audited.add(new TreeAudit.Write(request, result.results()));
         }
       } else {
-        answers.add(new Answer(request.xid(), zxid, TreeError.SYSTEM_ERROR));
+        answers.add(new Answer(request.xid(), Answer.NO_ZXID, TreeError.SYSTEM_ERROR));
         if (audit.records(request)) {
           audited.add(new TreeAudit.Write(request, notExecuted(request)));
         }

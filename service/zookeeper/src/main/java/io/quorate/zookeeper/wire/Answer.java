@@ -12,6 +12,9 @@ import java.util.List;
 /// @param missed events that the client must get before it
 public record Answer(
     int xid, long zxid, TreeError error, Body body, long size, List<WatchEvent> missed) {
+  /// The zxid in answers that do not depend on a state.
+  public static final long NO_ZXID = 0;
+
   /// Writes the record of an answer.
   @FunctionalInterface
   public interface Body {
@@ -30,6 +33,11 @@ public record Answer(
 
   public Answer(int xid, long zxid, TreeError error) {
     this(xid, zxid, error, Body.EMPTY, 0, List.of());
+  }
+
+  /// This answer, with the given zxid if it has none.
+  public Answer orAt(long lastZxid) {
+    return zxid == NO_ZXID ? new Answer(xid, lastZxid, error, body, size, missed) : this;
   }
 
   /// Writes the frame, and returns its length.

@@ -8,6 +8,7 @@ import io.quorate.simulator.Scenario;
 import io.quorate.simulator.SimulationResult;
 import io.quorate.simulator.Swarm;
 import io.quorate.simulator.event.Trace;
+import io.quorate.simulator.fault.DiskFault;
 import io.quorate.simulator.probe.Probe;
 import io.quorate.simulator.probe.ProbeCounter;
 import io.quorate.simulator.workload.Workload;
@@ -264,6 +265,12 @@ final class ServerWorld extends SimulatedCluster {
 
   Testbed testbed() {
     return testbed;
+  }
+
+  boolean hasDiskBeenFull() {
+    long nowMicros = world.time().toNanos() / 1000;
+    return scenario.faults().stream()
+        .anyMatch(each -> each.fault() instanceof DiskFault.Full && each.atMicros() <= nowMicros);
   }
 
   void count(String what) {

@@ -37,6 +37,11 @@ record SimulatedZnodePorts(ServerWorld world) implements ZnodePorts {
   }
 
   @Override
+  public boolean hasDiskBeenFull() {
+    return world.hasDiskBeenFull();
+  }
+
+  @Override
   public void count(String outcome) {
     world.count(outcome);
   }

@@ -33,6 +33,9 @@ public final class ServerDefectRun implements DefectSimulation {
 
   private static final String MOVED_LEASE = "moved-lease";
 
+  /// The same for [ServersUnderFaultsTest#zookeeperOnFullDisks].
+  private static final String FULL_ZOOKEEPER = "full-zookeeper";
+
   /// The same for [RandomSuspensions].
   private static final String SUSPENSIONS = "suspensions";
 
@@ -157,6 +160,9 @@ public final class ServerDefectRun implements DefectSimulation {
     }
     if (name.equals(MOVES)) {
       return seed -> brokenRule(PlacementUnderFaultsTest.shortScenario(engine, seed));
+    }
+    if (name.equals(FULL_ZOOKEEPER)) {
+      return seed -> brokenRule(ServersUnderFaultsTest.zookeeperOnFullDisks(engine, seed));
     }
     if (name.equals(OUTAGES)) {
       return seed -> brokenRule(() -> RandomOutages.simulate(seed, 4 + (int) (seed % 2), engine));

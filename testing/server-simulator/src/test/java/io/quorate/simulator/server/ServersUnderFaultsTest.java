@@ -7,6 +7,7 @@ import io.quorate.simulator.Scenario;
 import io.quorate.simulator.Simulation;
 import io.quorate.simulator.SimulationResult;
 import io.quorate.simulator.Swarm;
+import io.quorate.simulator.fault.DiskFault;
 import io.quorate.simulator.fault.ProcessFault;
 import io.quorate.simulator.fault.ScheduledFault;
 import io.quorate.simulator.workload.Workload;
@@ -15,6 +16,7 @@ import io.quorate.testsupport.Seeds;
 import io.quorate.testsupport.SlowTest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -34,6 +36,25 @@ class ServersUnderFaultsTest {
 
   static Scenario scenario(Workload.Kind workload, EngineName engine, long seed) {
     return Swarm.of(engine).withWorkload(workload).scenario(seed).withEngine(engine);
+  }
+
+  /// All disks fill at once, and get room again. Drawn faults rarely fill those of a majority.
+  static Scenario zookeeperOnFullDisks(EngineName engine, long seed) {
+    Scenario usual = scenario(Workload.Kind.ZOOKEEPER, engine, seed);
+    long thirdMicros = usual.durationMillis() * 1000 / 3;
+    return usual.withFaults(
+        IntStream.rangeClosed(1, usual.nodes())
+            .mapToObj(
+                node -> new ScheduledFault(thirdMicros, thirdMicros, new DiskFault.Full(node)))
+            .toList());
+  }
+
+  @SlowTest
+  @Test
+  void zookeepers_sessions_keep_their_rules_when_writes_are_refused_for_full_disks() {
+    SimulationResult run = run(zookeeperOnFullDisks(EngineName.RAFT, 1));
+
+    assertThat(run.outcomes()).containsKey("refused writes of nodes");
   }
 
   @Test

@@ -28,13 +28,14 @@ import java.util.random.RandomGenerator;
 /// counter and an ephemeral node, and reads and watches those of the others.
 ///
 /// If each request takes effect in order and at most once, a counter always equals its version.
+/// Only a write that is refused for a full disk leaves a gap, by which the counter is ahead.
 final class CheckedRequests {
   @FunctionalInterface
   private interface Check {
     void accept(NodeReply reply) throws IOException;
   }
 
-  private record Pending(int number, Check check) {}
+  private record Pending(int number, Check check, Check ifRefused) {}
 
   private final ZnodePorts ports;
   private final SessionRules rules;
@@ -47,6 +48,9 @@ final class CheckedRequests {
   private long lastZxid;
   private int sentCount;
   private int confirmedCount;
+
+  /// The increments that the present connection has had refused.
+  private int refusedCount;
 
   /// The last change of each watched counter, as this client has read it.
   private final Map<String, Long> watchedZxids = new TreeMap<>();
@@ -75,6 +79,7 @@ final class CheckedRequests {
   void resume(ZooKeeperClient connection) throws IOException {
     pendingRequests.clear();
     pendingPings = 0;
+    refusedCount = 0;
     if (!watchedZxids.isEmpty()) {
       send(
           connection,
@@ -88,6 +93,9 @@ final class CheckedRequests {
           if (reply.is(TreeError.OK)) {
             order.addWrite(counterPath, reply.zxid());
           }
+        },
+        _ -> {
+          throw new IOException("the server has no room for a counter");
         });
     readCounter(connection, confirmedCount);
     awaitResponses(connection);
@@ -97,7 +105,8 @@ final class CheckedRequests {
       send(
           connection,
           NodeRequest.create(path, Optional.of(Bytes.EMPTY), List.of(Acl.OPEN), Mode.EPHEMERAL),
-          reply -> ephemeral = Optional.of(order.addEphemeral(path, reply.zxid())));
+          reply -> ephemeral = Optional.of(order.addEphemeral(path, reply.zxid())),
+          _ -> {});
     }
   }
 
@@ -131,19 +140,20 @@ final class CheckedRequests {
           int version = reply.is(TreeError.OK) ? reply.record().stat().version() : -1;
           rules.require(
               IN_ORDER_AND_ONCE,
-              version == count,
+              version == count - refusedCount,
               "write %d of %s has version %d and error %d",
               count,
               counterPath,
               version,
               reply.error());
-          confirmedCount = count;
+          confirmedCount = count - refusedCount;
           order.addWrite(counterPath, reply.zxid());
           ephemeral.ifPresent(node -> node.addSessionWrite(reply.zxid()));
           endedEphemerals.forEach(node -> node.addSessionEnd(reply.zxid()));
           endedEphemerals.clear();
           ports.count("writes of nodes");
-        });
+        },
+        _ -> refusedCount++);
   }
 
   private void readCounter(ZooKeeperClient connection, int countMin) throws IOException {
@@ -155,12 +165,13 @@ final class CheckedRequests {
           confirmedCount = reply.is(TreeError.OK) ? checkCounter(counterPath, reply).version() : -1;
           rules.require(
               IN_ORDER_AND_ONCE,
-              confirmedCount >= countMin && confirmedCount <= countMax,
+              confirmedCount >= countMin - refusedCount
+                  && confirmedCount <= countMax - refusedCount,
               "%s has %d, and %d to %d were expected",
               counterPath,
               confirmedCount,
-              countMin,
-              countMax);
+              countMin - refusedCount,
+              countMax - refusedCount);
         });
   }
 
@@ -197,7 +208,8 @@ final class CheckedRequests {
     NodeStat stat = reply.record().stat();
     rules.require(
         IN_ORDER_AND_ONCE,
-        count.equals(String.valueOf(stat.version())),
+        count.equals(String.valueOf(stat.version()))
+            || (ports.hasDiskBeenFull() && Integer.parseInt(count) > stat.version()),
         "%s has %s after %d writes",
         path,
         count,
@@ -214,7 +226,8 @@ final class CheckedRequests {
           reply -> {
             node.addLookup(reply.zxid(), reply.is(TreeError.OK));
             node.addSessionWrite(reply.zxid());
-          });
+          },
+          _ -> {});
     }
   }
 
@@ -248,11 +261,18 @@ final class CheckedRequests {
 
   private void send(ZooKeeperClient connection, NodeRequest request, Check check)
       throws IOException {
+    send(connection, request, check, check);
+  }
+
+  private void send(ZooKeeperClient connection, NodeRequest request, Check check, Check ifRefused)
+      throws IOException {
     connection.send(request);
-    pendingRequests.add(new Pending(connection.lastNumber(), check));
+    pendingRequests.add(new Pending(connection.lastNumber(), check, ifRefused));
   }
 
   /// Checks responses and events until no request is pending.
+  ///
+  /// @throws IOException also if an increment was refused. The next connection closes the gap
   void awaitResponses(ZooKeeperClient connection) throws IOException {
     connection.flush();
     while (!pendingRequests.isEmpty() || pendingPings > 0) {
@@ -269,6 +289,9 @@ final class CheckedRequests {
       } else {
         checkResponse(reply);
       }
+    }
+    if (refusedCount > 0) {
+      throw new IOException("the server has no room for an increment");
     }
   }
 
@@ -291,7 +314,12 @@ final class CheckedRequests {
           changed,
           lastZxid);
     });
-    request.check.accept(reply);
+    if (reply.is(TreeError.SYSTEM_ERROR) && ports.hasDiskBeenFull()) {
+      ports.count("refused writes of nodes");
+      request.ifRefused.accept(reply);
+    } else {
+      request.check.accept(reply);
+    }
     rules.countResponse();
   }
 }

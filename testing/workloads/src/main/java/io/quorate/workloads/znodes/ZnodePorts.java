@@ -20,6 +20,11 @@ public interface ZnodePorts {
     return false;
   }
 
+  /// Whether a disk has been full, which allows servers to refuse writes.
+  default boolean hasDiskBeenFull() {
+    return false;
+  }
+
   /// Counts an outcome for the report of the run.
   default void count(String outcome) {}
 
