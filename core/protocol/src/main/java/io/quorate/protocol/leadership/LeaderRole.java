@@ -44,6 +44,7 @@ public abstract class LeaderRole<M extends Message, P extends FollowerProgress>
   private long committedAtLastCheck;
   private long committedBeforeLastCheck;
   private long writeAtLastCheck;
+  private long indexAtLastCheck;
 
   /// There was a request since the last regular heartbeat. Requests that wake the leader, or follow
   /// before its first heartbeat, do not count.
@@ -215,6 +216,7 @@ public abstract class LeaderRole<M extends Message, P extends FollowerProgress>
       stepDownForSuccessor();
     } else {
       writeAtLastCheck = node.effects().lastWrite();
+      indexAtLastCheck = lastIndex();
       committedBeforeLastCheck = committedAtLastCheck;
       committedAtLastCheck = committed();
       dropRemovedPeers();
@@ -222,11 +224,13 @@ public abstract class LeaderRole<M extends Message, P extends FollowerProgress>
     }
   }
 
-  /// Nothing became durable here for an election timeout, while others went on: ever more entries
-  /// would be held by the others only. If their disks stall as well, another leader would do no
-  /// better.
+  /// This disk is an election timeout behind the others: ever more entries would be held by the
+  /// others only. If their disks are slow as well, they may be ahead only because their syncs end
+  /// earlier, and another leader would do no better. Then it has to be two timeouts behind.
   private boolean isDiskStalled() {
-    return !node.effects().isPersisted(writeAtLastCheck) && committed() > durable();
+    boolean othersKeepUp = committed() > indexAtLastCheck || committed() == lastIndex();
+    return !node.effects().isPersisted(writeAtLastCheck)
+        && durable() < (othersKeepUp ? committedAtLastCheck : committedBeforeLastCheck);
   }
 
   /// Sends the commit index to all peers, and asks the voter that holds most of the log to take

@@ -321,6 +321,17 @@ class RaftPaperTest {
   }
 
   @Test
+  void a_leader_whose_followers_are_slow_too_stays_until_it_is_two_timeouts_behind() {
+    TestServer server = established(3).slow().propose("foo").propose("bar");
+    server.receive(2, new AppendAccepted(1, 2)).receive(3, new AppendAccepted(1, 2));
+    server.expire(Timer.CHECK_QUORUM);
+    server.receive(2, new HeartbeatReply(1, 0)).expire(Timer.CHECK_QUORUM);
+    assertThat(server.role()).isEqualTo("leader");
+    server.receive(2, new HeartbeatReply(1, 0)).expire(Timer.CHECK_QUORUM);
+    assertThat(server.role()).isEqualTo("follower");
+  }
+
+  @Test
   void a_leader_with_a_slow_disk_stays() {
     TestServer server = established(3).slow().propose("foo");
     server.receive(2, new AppendAccepted(1, 2)).expire(Timer.CHECK_QUORUM);

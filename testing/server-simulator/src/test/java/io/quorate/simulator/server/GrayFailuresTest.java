@@ -67,6 +67,12 @@ class GrayFailuresTest {
     Seeds.of(1, 1, 2).forEach(seed -> run(fault, PLAIN_MEMBERS, 1, seed));
   }
 
+  /// With this seed, an entry misses a sync of the leader, but not those of its followers.
+  @Test
+  void a_leader_stays_if_its_disk_is_no_slower_than_the_others() {
+    run("all-disks-slow", PLAIN_MEMBERS, 1, 597200327);
+  }
+
   @CampaignTest
   @Test
   void many_tenants_are_served_during_a_fault() {
