@@ -863,14 +863,14 @@ class SnapshotsTest {
 
   /// The connection may have been broken for hours.
   @Test
-  void a_block_that_was_lost_many_times_is_requested_again_within_a_minute() throws IOException {
+  void a_block_that_was_lost_many_times_is_requested_again_within_seconds() throws IOException {
     TestNode node = fetching();
     SnapshotRequest lost = lastRequest(node);
     for (int i = 0; i < 100; i++) {
       node.pass(Duration.ofMinutes(1));
       node.receive(TWO, new InstallSnapshot(4, TWO, 30));
     }
-    assertRequestedAgainWithin(65, lost, node);
+    assertRequestedAgainWithin(17, lost, node);
   }
 
   private static void assertRequestedAgainWithin(
@@ -991,17 +991,25 @@ class SnapshotsTest {
   /// Each copy of an answer delays the next one.
   @Test
   void a_slow_connection_gets_few_requests_again() throws IOException {
+    assertThat(requestsOfSlowFetch(Duration.ofSeconds(3), Duration.ofSeconds(30))).isLessThan(10);
+  }
+
+  @Test
+  void a_connection_that_delivers_copies_slowly_gets_longer_pauses() throws IOException {
+    assertThat(requestsOfSlowFetch(Duration.ofSeconds(30), Duration.ofMinutes(60))).isLessThan(15);
+  }
+
+  private int requestsOfSlowFetch(Duration perBlock, Duration atMost) throws IOException {
     TestNode node = behind();
     String[] words = new String[10_000];
     Arrays.fill(words, "some words that make it long");
     Source source = new Source(4, 32, words);
-    Duration perBlock = Duration.ofSeconds(3);
     SortedMap<Duration, SnapshotRequest> answers = new TreeMap<>();
     Duration begun = node.now();
     Duration free = begun;
     int requests = 0;
     while (node.status().commitIndex() < 32) {
-      assertThat(node.now().minus(begun)).isLessThan(Duration.ofSeconds(30));
+      assertThat(node.now().minus(begun)).isLessThan(atMost);
       node.receive(TWO, new InstallSnapshot(4, THREE, 30));
       if (!answers.isEmpty() && answers.firstKey().compareTo(node.now()) <= 0) {
         node.receive(THREE, source.block(answers.remove(answers.firstKey()).offset()));
@@ -1013,7 +1021,7 @@ class SnapshotsTest {
       }
       node.pass(Duration.ofMillis(100));
     }
-    assertThat(requests).isLessThan(10);
+    return requests;
   }
 
   @Test

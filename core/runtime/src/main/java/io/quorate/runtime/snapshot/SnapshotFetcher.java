@@ -38,6 +38,9 @@ public final class SnapshotFetcher {
 
   private static final int TIMEOUT_DOUBLINGS_MAX = 4;
 
+  /// A lost request is repeated within so many election timeouts, unless the connection is slow.
+  private static final int SILENT_TIMEOUTS_MAX = 16;
+
   /// A snapshot of `group` that reaches the entry `atLeast`, from the member `source`.
   public record Target(long group, long atLeast, NodeId source) {}
 
@@ -163,7 +166,7 @@ public final class SnapshotFetcher {
   public void repeatRequest() {
     if (current != null
         && current.stage instanceof Requested(var firstAt, var lastAt)
-        && ports.now() - lastAt > current.repeatIntervalNanos) {
+        && ports.now() - lastAt > Math.min(current.repeatIntervalNanos, current.silenceNanosMax)) {
       current.setRepeatInterval(2 * current.repeatIntervalNanos);
       current.stage = current.request(firstAt);
     }
@@ -236,6 +239,12 @@ public final class SnapshotFetcher {
     /// the time that the response has taken.
     private long repeatIntervalNanos = ports.electionTimeoutNanos();
 
+    /// Limits the interval, which also grows when messages are lost. Only duplicates that arrive
+    /// far apart show that a connection is slow, and raise the limit.
+    private long silenceNanosMax = SILENT_TIMEOUTS_MAX * ports.electionTimeoutNanos();
+
+    private long lastBlockAt = ports.now();
+
     private final long shortestTimeoutNanos =
         ports.sourceTimeoutNanos() << Math.min(stuckSources, TIMEOUT_DOUBLINGS_MAX);
     private long timeoutNanos = shortestTimeoutNanos;
@@ -262,8 +271,12 @@ public final class SnapshotFetcher {
       return new Requested(firstAt, ports.now());
     }
 
-    /// Ignores duplicates.
+    /// Stores no duplicates.
     void arrived(SnapshotBlock block) {
+      if (block.index() == index && block.offset() < storedBytes) {
+        silenceNanosMax = Math.max(silenceNanosMax, 2 * (ports.now() - lastBlockAt));
+      }
+      lastBlockAt = ports.now();
       if (block.offset() == storedBytes
           && (index == 0 ? block.index() >= target.atLeast : block.index() == index)) {
         switch (stage) {
