@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -46,6 +47,9 @@ public final class Catalogue {
 
   private final ChunkedMap<String, KeyspaceEntry> byName;
   private final ChunkedMap<Long, KeyspaceEntry> byGroup;
+
+  /// What [#named] has found. Unknown names are not kept, since clients choose them.
+  private final Map<String, KeyspaceEntry> foundByName = new ConcurrentHashMap<>();
 
   private final List<KeyspaceEntry> entries;
   private final long lastGroup;
@@ -97,7 +101,7 @@ public final class Catalogue {
 
   /// Whether every cluster has a keyspace with this name. It can be neither created nor dropped.
   public static boolean isPermanent(String name) {
-    return INITIAL.byName.containsKey(name);
+    return name.equals(KeyspaceEntry.DEFAULT);
   }
 
   /// With the initial groups, for a cluster that is restored from a backup. Clients, and servers of
@@ -142,6 +146,19 @@ public final class Catalogue {
   /// The keyspaces, in the order of the [#entries].
   public ChunkedMap<String, KeyspaceEntry> byName() {
     return byName;
+  }
+
+  /// The keyspace with this name. Each call of a client asks several times, so only the first time
+  /// costs a search in [#byName].
+  public @Nullable KeyspaceEntry named(String name) {
+    KeyspaceEntry entry = foundByName.get(name);
+    if (entry == null) {
+      entry = byName.get(name);
+      if (entry != null) {
+        foundByName.put(entry.name(), entry);
+      }
+    }
+    return entry;
   }
 
   /// The keyspaces that differ from those of an earlier catalogue, by name.
@@ -319,7 +336,7 @@ public final class Catalogue {
 
   /// See [TaggedSettings#isSuspended]. False for an unknown name.
   public boolean isSuspended(String name) {
-    KeyspaceEntry entry = isPermanent(name) ? null : byName().get(name);
+    KeyspaceEntry entry = isPermanent(name) ? null : named(name);
     return entry != null && entry.settings().isSuspended();
   }
 }

@@ -49,6 +49,19 @@ class CatalogueTest {
   }
 
   @Test
+  void a_name_that_was_found_before_a_change_gives_the_present_keyspace() {
+    assertThat(state.catalogue().named("a")).isNull();
+    create("a", MANY);
+    Catalogue first = state.catalogue();
+    assertThat(first.named("a")).isEqualTo(entry("a", 1000));
+    drop("a");
+    assertThat(state.catalogue().named("a")).isNull();
+    create("a", MANY);
+    assertThat(state.catalogue().named("a")).isEqualTo(entry("a", 1001));
+    assertThat(first.named("a")).isEqualTo(entry("a", 1000));
+  }
+
+  @Test
   void a_drop_with_a_group_does_not_drop_a_new_keyspace_with_the_same_name() {
     create("a", MANY);
     drop("a");

@@ -53,7 +53,7 @@ final class Exclusion {
   /// A dropped binding allows nothing, and has an error of its own.
   private static boolean isOfOtherTenant(
       TenantClaim claim, KeyspaceBinding binding, Catalogue catalogue) {
-    KeyspaceEntry keyspace = catalogue.byName().get(binding.keyspace());
+    KeyspaceEntry keyspace = catalogue.named(binding.keyspace());
     return !binding.isDropped()
         && (keyspace == null
             || keyspace

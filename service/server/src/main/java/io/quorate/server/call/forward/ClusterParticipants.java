@@ -75,7 +75,7 @@ public final class ClusterParticipants implements Participants {
             : Optional.empty();
     return replica.isPresent()
         ? replica.map(Keyspace::participant)
-        : Optional.ofNullable(state.catalogue().byName().get(name)).map(this::remote);
+        : Optional.ofNullable(state.catalogue().named(name)).map(this::remote);
   }
 
   private Participant remote(KeyspaceEntry entry) {
@@ -112,7 +112,7 @@ public final class ClusterParticipants implements Participants {
 
   @Override
   public boolean isRestoring(String name) {
-    KeyspaceEntry entry = state.catalogue().byName().get(name);
+    KeyspaceEntry entry = state.catalogue().named(name);
     return entry != null && entry.isRestoring();
   }
 

@@ -78,7 +78,7 @@ public final class KeyspaceRoutes {
 
   /// Whether this member's replica is too impaired for calls, and a fitter one answers.
   public boolean hasFitterReplica(String name) {
-    KeyspaceEntry entry = catalogue().byName().get(name);
+    KeyspaceEntry entry = catalogue().named(name);
     if (entry == null) {
       return false;
     }
@@ -108,7 +108,7 @@ public final class KeyspaceRoutes {
   /// The members to call, the most promising one first. Only this member if the keyspace is not in
   /// the catalogue, or is on all members and has no fitter replica.
   public List<NodeId> replicas(String name) {
-    KeyspaceEntry entry = catalogue().byName().get(name);
+    KeyspaceEntry entry = catalogue().named(name);
     if (entry == null || !(isPlaced(entry) || hasFitterReplica(name))) {
       return List.of(calls.self());
     }
@@ -141,7 +141,7 @@ public final class KeyspaceRoutes {
     if (isSuspected) {
       calls.recheck(leader);
     }
-    if (catalogue().byName().containsKey(name)) {
+    if (catalogue().named(name) != null) {
       preferred.put(name, isSuspected ? replica : leader);
     }
   }
@@ -161,7 +161,7 @@ public final class KeyspaceRoutes {
 
       @Override
       public Optional<KeyspaceEntry> findPlaced(String name) {
-        return Optional.ofNullable(catalogue().byName().get(name))
+        return Optional.ofNullable(catalogue().named(name))
             .filter(entry ->
                 isPlaced(entry)
                     || entry.isRestoring()
@@ -187,13 +187,13 @@ public final class KeyspaceRoutes {
 
   /// Whether every member serves the keyspace.
   boolean isEverywhere(String name) {
-    KeyspaceEntry entry = catalogue().byName().get(name);
+    KeyspaceEntry entry = catalogue().named(name);
     return entry != null && !isPlaced(entry);
   }
 
   /// Whether a newer catalogue may have a keyspace with this name, which this member's lacks.
   boolean isUnlisted(String name) {
-    return !catalogue().byName().containsKey(name) && KeyspaceEntry.isName(name);
+    return catalogue().named(name) == null && KeyspaceEntry.isName(name);
   }
 
   /// The client URLs of the member to call first.
@@ -214,7 +214,7 @@ public final class KeyspaceRoutes {
   }
 
   private @Nullable KeyspaceEntry placed(String name) {
-    KeyspaceEntry entry = catalogue().byName().get(name);
+    KeyspaceEntry entry = catalogue().named(name);
     return entry != null && isPlaced(entry) ? entry : null;
   }
 

@@ -208,11 +208,11 @@ public final class CallArea implements MetricSource {
 
   /// Whether a keyspace exists, as far as this server knows.
   public boolean hasKeyspace(String name) {
-    return server.state().catalogue().byName().containsKey(name);
+    return server.state().catalogue().named(name) != null;
   }
 
   private long groupOf(String name) {
-    KeyspaceEntry entry = server.state().catalogue().byName().get(name);
+    KeyspaceEntry entry = server.state().catalogue().named(name);
     return entry == null ? RequestActivity.NO_GROUP : entry.group();
   }
 
