@@ -35,7 +35,7 @@ public final class ClientStreams {
 
   private final Set<StreamCall<?, ?>> open = Collections.synchronizedSet(new LinkedHashSet<>());
 
-  /// A [Step].
+  /// Keeps a stream until it ends, and ignores other calls.
   public void add(Call<?, ?> call) {
     if (call instanceof StreamCall<?, ?> stream) {
       stream.listen(
@@ -50,7 +50,6 @@ public final class ClientStreams {
         open.remove(stream);
       }
     }
-    call.proceed();
   }
 
   /// Ends the streams that are open now, one after the other, and blocks until the last.

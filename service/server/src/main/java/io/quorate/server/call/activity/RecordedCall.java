@@ -12,7 +12,6 @@ import io.quorate.server.call.CallListener;
 import io.quorate.server.call.CallScope;
 import io.quorate.server.call.Effect;
 import io.quorate.server.call.Handler;
-import io.quorate.server.call.Step;
 import io.quorate.server.call.StreamCall;
 import io.quorate.server.call.UnaryCall;
 import java.util.Set;
@@ -42,24 +41,21 @@ public final class RecordedCall implements CallListener, FinishedRequest {
     this.begunAt = activity.now();
   }
 
-  /// Makes the activity listen to each call.
-  public static Step step(RequestActivity activity) {
-    return call -> {
-      if (call instanceof UnaryCall<?, ?> unary
-          && !UNCOUNTED.contains(call.method().descriptor().getServiceName())) {
-        RecordedCall recorded = new RecordedCall(activity, unary, keyspaceOf(unary, activity));
-        unary.useTimer(recorded.timer);
-        unary.listen(recorded);
-      } else if (call instanceof StreamCall<?, ?> stream
-          && call.method().has(Handler.Trait.AT_REPLICA)) {
-        activity.keyspace(call.keyspace()).streams.count(stream);
-      }
-      call.proceed();
-    };
+  /// Makes the activity listen to a call.
+  public static void listen(RequestActivity activity, Call<?, ?> call) {
+    if (call instanceof UnaryCall<?, ?> unary
+        && !UNCOUNTED.contains(call.method().descriptor().getServiceName())) {
+      RecordedCall recorded = new RecordedCall(activity, unary, keyspaceOf(unary, activity));
+      unary.useTimer(recorded.timer);
+      unary.listen(recorded);
+    } else if (call instanceof StreamCall<?, ?> stream
+        && call.method().has(Handler.Trait.AT_REPLICA)) {
+      activity.keyspace(call.keyspace()).streams.count(stream);
+    }
   }
 
-  /// Counts a call that will not reach the [#step]. Only a suspended tenant's own call counts in
-  /// its keyspace: an excluded login may be that of a former tenant.
+  /// Counts a call that will not reach [#listen]. Only a suspended tenant's own call counts in its
+  /// keyspace: an excluded login may be that of a former tenant.
   public static void countRefused(RequestActivity activity, Call<?, ?> call) {
     if (call instanceof UnaryCall<?, ?> unary) {
       CallScope scope = call.scope();

@@ -32,7 +32,11 @@ public record CallSteps(List<Step> ofClient, List<Step> internal, List<Step> ofF
       Alarms alarms,
       BooleanSupplier isLearner,
       Executor threads) {
-    Step keep = area.tenantCalls()::add;
+    Step keep =
+        call -> {
+          area.tenantCalls().add(call);
+          call.proceed();
+        };
     Step route = forwarder::route;
     CallAudit audit = new CallAudit(area.audit(), area.users()::latest);
     List<Step> all =
@@ -48,9 +52,7 @@ public record CallSteps(List<Step> ofClient, List<Step> internal, List<Step> ofF
                     call -> RecordedCall.countRefused(area.activity(), call),
                     threads)
                 ::check,
-            RecordedCall.step(area.activity()),
-            area.clientStreams()::add,
-            keep,
+            call -> note(call, area),
             route,
             call -> refuseAtLearner(call, isLearner),
             access::check,
@@ -63,6 +65,15 @@ public record CallSteps(List<Step> ofClient, List<Step> internal, List<Step> ofF
         all,
         all.subList(routing, all.size()),
         Stream.concat(Stream.of(keep), all.stream().skip(routing + 1L)).toList());
+  }
+
+  /// None of these can end or delay a call. They share a step, since each step makes the stack of
+  /// every call deeper.
+  private static void note(Call<?, ?> call, CallArea area) {
+    RecordedCall.listen(area.activity(), call);
+    area.clientStreams().add(call);
+    area.tenantCalls().add(call);
+    call.proceed();
   }
 
   /// Refuses a call at once if its client requires a leader (`hasleader: true`), and none is known.

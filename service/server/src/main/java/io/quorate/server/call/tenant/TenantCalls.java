@@ -43,7 +43,7 @@ public final class TenantCalls {
     this.rules = rules;
   }
 
-  /// A [io.quorate.server.call.Step].
+  /// Keeps a stream or a wait in a tenant's keyspace until it ends, and ignores other calls.
   public void add(Call<?, ?> call) {
     boolean lasts =
         !(call instanceof UnaryCall<?, ?> unary) || unary.work().effect() == Effect.WAIT;
@@ -52,7 +52,6 @@ public final class TenantCalls {
         && call.method().reach() != Reach.EVERYBODY) {
       keep(call);
     }
-    call.proceed();
   }
 
   private void keep(Call<?, ?> call) {

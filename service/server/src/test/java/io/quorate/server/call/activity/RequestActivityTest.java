@@ -100,7 +100,8 @@ class RequestActivityTest {
             ReadOptions.NONE,
             StreamGroup.NONE);
     var call = new UnaryCall<>(put, head, putOf(bytes), client);
-    call.begin(List.of(RecordedCall.step(activity), Call::execute));
+    RecordedCall.listen(activity, call);
+    call.begin(List.of(Call::execute));
     return call;
   }
 
