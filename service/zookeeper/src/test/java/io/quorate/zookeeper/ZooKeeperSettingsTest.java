@@ -8,6 +8,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.grpc.ManagedChannel;
 import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.KeyspacesGrpc;
+import io.quorate.runtime.Consistency;
 import io.quorate.server.TestServer;
 import io.quorate.server.base.process.ServerLimits;
 import io.quorate.server.flags.LogOptions;
@@ -253,17 +254,7 @@ class ZooKeeperSettingsTest {
   @Test
   @SlowTest
   void history_does_not_fill_the_quota_and_deletions_free_it() throws IOException {
-    try (TestServer server = TestServer.alone(folder.resolve("data"), TestServer.TIGHT)) {
-      ManagedChannel channel = server.newChannel();
-      var _ =
-          KeyspacesGrpc.newBlockingStub(channel)
-              .create(
-                  CreateKeyspaceRequest.newBuilder()
-                      .setName("zookeeper")
-                      .setQuotaBytes(4 << 20)
-                      .build());
-      channel.shutdownNow();
-    }
+    createKeyspace(4 << 20);
     try (TestServer server = start();
         RawTreeClient client = RawTreeClient.connected(port)) {
       for (int round = 0; round < 5; round++) {
@@ -286,13 +277,58 @@ class ZooKeeperSettingsTest {
     }
   }
 
+  /// A deletion hardly adds to the history, and the keyspace is only two thirds full.
+  @Test
+  void a_deletion_makes_room_for_a_znode_that_is_large_for_its_quota() throws IOException {
+    createKeyspace(300_000);
+    String data = "x".repeat(200_000);
+    try (TestServer server = start();
+        RawTreeClient client = RawTreeClient.connected(port)) {
+      assertThat(create(client, "/a", data)).isZero();
+      server.await("a compaction", () -> isCompacted(server));
+      assertThat(create(client, "/b", data)).isEqualTo(-1);
+
+      assertThat(client.call(RawTreeClient.DELETE, new Record().text("/a").i32(-1)).error())
+          .isZero();
+
+      server.await("room", () -> create(client, "/b", data) == 0);
+    }
+  }
+
+  private static boolean isCompacted(TestServer server) {
+    var keys = server.keyspaces().find("zookeeper").orElseThrow().keys();
+    return keys.query(
+            Consistency.LINEARIZABLE,
+            store -> store.compactRevision() == store.revision() && store.isCompactionDone())
+        .join()
+        .orElseThrow();
+  }
+
+  private void createKeyspace(long quotaBytes) throws IOException {
+    try (TestServer server = TestServer.alone(folder.resolve("data"), TestServer.TIGHT)) {
+      ManagedChannel channel = server.newChannel();
+      var _ =
+          KeyspacesGrpc.newBlockingStub(channel)
+              .create(
+                  CreateKeyspaceRequest.newBuilder()
+                      .setName("zookeeper")
+                      .setQuotaBytes(quotaBytes)
+                      .build());
+      channel.shutdownNow();
+    }
+  }
+
   private static String path(int number) {
     return "/" + number + "x".repeat(20_000);
   }
 
   private static int create(RawTreeClient client, int number) {
+    return create(client, path(number), "");
+  }
+
+  private static int create(RawTreeClient client, String path, String data) {
     try {
-      return client.create(path(number), "").error();
+      return client.create(path, data).error();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -51,6 +51,9 @@ final class CompactionPolicy {
 
   private static final long TREE_HISTORY_BYTES_MAX = 128 << 20;
 
+  /// With less room in its quota, a tree may refuse an ordinary request, or be reported as full.
+  private static final long TREE_ROOM_BYTES_MIN = 2 << 20;
+
   /// This part of the revisions stays after a compaction for [Reason#DECISION_HISTORY].
   private static final int KEPT_PART = 4;
 
@@ -253,7 +256,7 @@ final class CompactionPolicy {
   private boolean isTreeHistoryTooLarge(KvStore store) {
     long historyBytesMax = quota.bytes() / HISTORY_PART;
     return store.bytesInUse() - leastBytesInUse > Math.min(TREE_HISTORY_BYTES_MAX, historyBytesMax)
-        || !quota.allows(historyBytesMax, store.bytesInUse())
+        || !quota.allows(Math.max(TREE_ROOM_BYTES_MIN, historyBytesMax), store.bytesInUse())
         || resident.room() - residentReserve < resident.bytesMax() / HISTORY_PART;
   }
 }
