@@ -43,9 +43,6 @@ final class CompactionPolicy {
   private static final long REVISION_CHECK_NANOS = Duration.ofMinutes(5).toNanos();
   private static final int SAMPLES_PER_COMPACTION = 10;
 
-  /// Smaller deletions are not worth a revision that no client has asked for.
-  private static final long KEPT_DELETION_BYTES_MIN = 1 << 20;
-
   /// History that no client knows of may take this part of the quota, or of the resident memory.
   private static final int HISTORY_PART = 16;
 
@@ -101,9 +98,14 @@ final class CompactionPolicy {
   }
 
   /// Whether the leader is going to compact for [Reason#KEPT_DELETIONS].
-  static boolean willFreeDeletions(KvStore store) {
-    return store.keptDeletions() >= KEPT_DELETION_BYTES_MIN
-        && store.revision() <= store.compactRevision() + 1;
+  static boolean willFreeDeletions(KvStore store, Quota quota) {
+    return keepsManyDeletions(store, quota) && store.revision() <= store.compactRevision() + 1;
+  }
+
+  /// Fewer deletions are not worth a revision that no client has asked for. The lower bound leaves
+  /// out the tombstone of that revision itself.
+  private static boolean keepsManyDeletions(KvStore store, Quota quota) {
+    return store.keptDeletions() >= Math.clamp(quota.bytes() / 4, 1L << 10, 1L << 20);
   }
 
   /// Notes the store's revision and size. Followers call this, too, so a new leader knows the
@@ -235,7 +237,7 @@ final class CompactionPolicy {
   /// Near a limit, deletions are also freed if another write came after them, as a small one can at
   /// any time.
   private boolean needsFollowingCompaction(KvStore store) {
-    return store.keptDeletions() >= KEPT_DELETION_BYTES_MIN
+    return keepsManyDeletions(store, quota)
         && (store.revision() == store.compactRevision() || isNearLimit(store))
         && store.compactRevision() != followingCompaction
         && LeaseHold.in(store).isEmpty();

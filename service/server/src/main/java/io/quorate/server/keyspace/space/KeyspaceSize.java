@@ -35,7 +35,7 @@ public final class KeyspaceSize {
     this.quota = entry.quota();
     this.keys = keys;
     this.resident = resident;
-    this.refusals = new SpaceRefusals(keys, this::allows);
+    this.refusals = new SpaceRefusals(keys, this::quota, this::allows);
   }
 
   public Quota quota() {

@@ -2,9 +2,11 @@ package io.quorate.server.keyspace.space;
 
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;
+import io.quorate.server.cluster.Quota;
 import io.quorate.store.KvGroup;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /// Counts the requests that this server was right to refuse for lack of space.
 ///
@@ -14,6 +16,7 @@ import java.util.function.LongPredicate;
 /// an alarm could return after the operator has made room and removed it.
 final class SpaceRefusals {
   private final KvGroup keys;
+  private final Supplier<Quota> quota;
   private final LongPredicate hasRoom;
 
   /// The largest growth that was refused and is not confirmed, or 0.
@@ -23,8 +26,9 @@ final class SpaceRefusals {
   private boolean isConfirming;
 
   /// @param hasRoom whether this server would accept such a growth now
-  SpaceRefusals(KvGroup keys, LongPredicate hasRoom) {
+  SpaceRefusals(KvGroup keys, Supplier<Quota> quota, LongPredicate hasRoom) {
     this.keys = keys;
+    this.quota = quota;
     this.hasRoom = hasRoom;
   }
 
@@ -48,7 +52,8 @@ final class SpaceRefusals {
     long growth = unconfirmed.getAndSet(0);
     keys.query(
         Consistency.LINEARIZABLE,
-        store -> store.isCompactionDone() && !CompactionPolicy.willFreeDeletions(store),
+        store ->
+            store.isCompactionDone() && !CompactionPolicy.willFreeDeletions(store, quota.get()),
         outcome -> {
           isConfirming = false;
           if (!(outcome instanceof Outcome.Done<Boolean>(var isCompactionDone, _))

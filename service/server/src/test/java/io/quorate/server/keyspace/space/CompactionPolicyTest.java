@@ -67,6 +67,26 @@ class CompactionPolicyTest {
     failAndRetry(new Compact(store.revision(), Reason.KEPT_DELETIONS));
   }
 
+  /// The tombstones of keys without values take as much of the quota as the keys did.
+  @Test
+  void kept_deletions_are_freed_if_they_are_large_for_their_quota() {
+    for (int i = 0; i < 2000; i++) {
+      var _ = store.apply(new Command.Put(Bytes.utf8("a".repeat(100) + i), Bytes.EMPTY));
+    }
+    Quota quota = new Quota(store.bytesInUse());
+    var _ = store.apply(new Command.DeleteRange(KEY, Bytes.utf8("b"), false));
+    var _ = store.apply(new Command.Compact(store.revision(), false));
+    while (!store.isCompactionDone()) {
+      store.continueCompaction();
+    }
+    assertThat(quota.isReached(store.bytesInUse())).isTrue();
+    assertThat(policy.next(store)).as("without a quota").isEmpty();
+
+    policy.setQuota(quota);
+
+    assertThat(policy.next(store)).contains(new AddRevision());
+  }
+
   private void failAndRetry(Step step) {
     assertThat(policy.next(store)).contains(step);
     policy.begin(step, store);
