@@ -75,7 +75,7 @@ public record Finding(
     QUOTA_REACHED(
         Severity.CRITICAL,
         "NO SPACE",
-        "A keyspace has reached its quota. Writes that add data are refused.",
+        "A keyspace has less than 1.5 MiB of its quota left, and less than a quarter. Writes that do not fit are refused.",
         "delete keys and compact, or raise the quota"),
     GROWTH_REFUSED(
         Severity.CRITICAL,
