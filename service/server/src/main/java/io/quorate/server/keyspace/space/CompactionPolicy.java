@@ -43,6 +43,12 @@ final class CompactionPolicy {
   private static final long REVISION_CHECK_NANOS = Duration.ofMinutes(5).toNanos();
   private static final int SAMPLES_PER_COMPACTION = 10;
 
+  /// Smaller deletions are not worth a revision that no client has asked for.
+  private static final long KEPT_DELETION_BYTES_MIN = 1 << 20;
+
+  /// At its quota a keyspace needs the room. The tombstone of the added revision is smaller.
+  private static final long KEPT_DELETION_BYTES_MIN_AT_QUOTA = 1 << 10;
+
   /// History that no client knows of may take this part of the quota, or of the resident memory.
   private static final int HISTORY_PART = 16;
 
@@ -102,10 +108,11 @@ final class CompactionPolicy {
     return keepsManyDeletions(store, quota) && store.revision() <= store.compactRevision() + 1;
   }
 
-  /// Fewer deletions are not worth a revision that no client has asked for. The lower bound leaves
-  /// out the tombstone of that revision itself.
   private static boolean keepsManyDeletions(KvStore store, Quota quota) {
-    return store.keptDeletions() >= Math.clamp(quota.bytes() / 4, 1L << 10, 1L << 20);
+    return store.keptDeletions()
+        >= (quota.isReached(store.bytesInUse())
+            ? KEPT_DELETION_BYTES_MIN_AT_QUOTA
+            : KEPT_DELETION_BYTES_MIN);
   }
 
   /// Notes the store's revision and size. Followers call this, too, so a new leader knows the

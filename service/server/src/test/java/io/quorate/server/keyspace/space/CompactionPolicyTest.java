@@ -69,12 +69,15 @@ class CompactionPolicyTest {
 
   /// The tombstones of keys without values take as much of the quota as the keys did.
   @Test
-  void kept_deletions_are_freed_if_they_are_large_for_their_quota() {
+  void few_kept_deletions_are_freed_only_at_the_quota() {
     for (int i = 0; i < 2000; i++) {
       var _ = store.apply(new Command.Put(Bytes.utf8("a".repeat(100) + i), Bytes.EMPTY));
     }
+    for (int i = 0; i < 20; i++) {
+      var _ = store.apply(new Command.Put(Bytes.utf8("b" + i), Bytes.EMPTY));
+    }
     Quota quota = new Quota(store.bytesInUse());
-    var _ = store.apply(new Command.DeleteRange(KEY, Bytes.utf8("b"), false));
+    var _ = store.apply(new Command.DeleteRange(Bytes.utf8("b"), Bytes.utf8("c"), false));
     var _ = store.apply(new Command.Compact(store.revision(), false));
     while (!store.isCompactionDone()) {
       store.continueCompaction();
