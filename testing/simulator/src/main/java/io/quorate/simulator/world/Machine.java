@@ -219,7 +219,7 @@ public final class Machine {
     uptimeNanos = 0;
     checkStoredStates();
     reportedDamage |= hasGivenUpState();
-    disk.processStarts(reportedDamage);
+    disk.processStarts(reportedDamage || mayMissGivenUpState());
     pace.endPause();
     try {
       work = new BackgroundWork(this, disk.content(), random);
@@ -306,6 +306,11 @@ public final class Machine {
   private boolean hasGivenUpState() {
     return disk.givenUp().stream()
         .anyMatch(group -> !memberships.isDropped(group) && !memberships.isReleased(group));
+  }
+
+  /// A node that has not logged the drop or release of a group still believes that it needs it.
+  private boolean mayMissGivenUpState() {
+    return disk.givenUp().stream().anyMatch(group -> !memberships.isRemovalDurable(group));
   }
 
   /// Starts the next process soon, as a supervisor does, if the last one has stopped because it

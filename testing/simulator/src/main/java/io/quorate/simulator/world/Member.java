@@ -38,6 +38,9 @@ public final class Member {
   /// Whether its node may have released its replica, and has begun no new log.
   private boolean isReleased;
 
+  /// Whether its last durable record releases its replica.
+  private boolean isReleaseDurable;
+
   /// The highest index that any of its processes has applied. Its state files have no later values.
   private long appliedIndexMax;
 
@@ -155,6 +158,7 @@ public final class Member {
     } else {
       observers.onPersist(this, record);
       durable.add(record);
+      isReleaseDurable = releasesReplica(record);
       trackApplied();
       if (installsSnapshot(record)) {
         machine.faults().snapshotInstalled();
@@ -184,6 +188,11 @@ public final class Member {
 
   boolean isReleased() {
     return isReleased;
+  }
+
+  /// Whether its log tells the next process that it needs no state of the group.
+  boolean isRemovalDurable() {
+    return hasDroppedGroup || isReleaseDurable;
   }
 
   /// Whether its disk has received every value that the state files of another member may have.

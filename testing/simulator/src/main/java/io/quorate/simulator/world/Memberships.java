@@ -49,6 +49,10 @@ final class Memberships {
     return byGroup.containsKey(group) && byGroup.get(group).isReleased();
   }
 
+  boolean isRemovalDurable(long group) {
+    return byGroup.containsKey(group) && byGroup.get(group).isRemovalDurable();
+  }
+
   // ---- what the node does
 
   /// A process starts. Nothing is pending.

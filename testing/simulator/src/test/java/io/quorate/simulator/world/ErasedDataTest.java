@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.protocol.EngineName;
 import io.quorate.runtime.EraseResult;
 import io.quorate.simulator.Simulation;
+import io.quorate.simulator.SimulationResult;
 import io.quorate.simulator.defect.DefectScenarios;
 import io.quorate.simulator.fault.FaultKind;
 import io.quorate.testsupport.Seeds;
@@ -12,6 +13,7 @@ import io.quorate.testsupport.SlowTest;
 import io.quorate.testsupport.defect.DefectSettings;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -26,12 +28,29 @@ class ErasedDataTest {
   @ParameterizedTest
   @EnumSource
   void erasing_under_load_and_all_faults_loses_nothing(EngineName engine) {
+    List<EraseResult> results = new ArrayList<>();
+
+    Seeds.of(1, 2, 10)
+        .forEach(seed -> assertThat(runAndErase(engine, seed, results).failure()).isEmpty());
+
+    assertThat(results).contains(EraseResult.ERASED);
+  }
+
+  /// With this seed, a node cannot read a group's snapshot and stops. The group is dropped before
+  /// the node starts again.
+  @SlowTest
+  @Test
+  void a_node_may_miss_the_state_of_a_group_until_it_learns_of_the_drop() {
+    assertThat(runAndErase(EngineName.RAFT, 221310227, new ArrayList<>()).failure()).isEmpty();
+  }
+
+  private static SimulationResult runAndErase(
+      EngineName engine, long seed, List<EraseResult> results) {
     DefectScenarios scenarios =
         new DefectScenarios(
             List.copyOf(FaultKind.defaults()),
             DefectSettings.of("drops 1, every 400, millis 4000, rate 200, revisions 1, upgrade 1"),
             engine);
-    List<EraseResult> results = new ArrayList<>();
     Observer.OnApply eraser =
         (member, index, _, _) ->
             member
@@ -40,11 +59,6 @@ class ErasedDataTest {
                 .filter(_ -> index % 40 == 0)
                 .ifPresent(
                     node -> node.execute(() -> node.erase(member.group().number(), results::add)));
-
-    Seeds.of(1, 2, 10)
-        .forEach(seed ->
-            assertThat(Simulation.run(scenarios.of(seed), List.of(eraser)).failure()).isEmpty());
-
-    assertThat(results).contains(EraseResult.ERASED);
+    return Simulation.run(scenarios.of(seed), List.of(eraser));
   }
 }
