@@ -96,6 +96,14 @@ class ServersUnderFaultsTest {
     assertThat(run(inTurn(796041385).withYoungCluster()).requests()).isPositive();
   }
 
+  /// With this seed, a crashed member leaves a key in the queue of a lock, and its client ends.
+  @SlowTest
+  @Test
+  void a_client_that_ends_blocks_no_lock() {
+    assertThat(run(scenario(Workload.Kind.LOCKS, EngineName.RAFT, 403543094)).outcomes())
+        .containsKey("locks: OK");
+  }
+
   private static Scenario inTurn(long seed) {
     int turn = Math.floorMod(seed, ROUND);
     return scenario(WORKLOADS.get(turn / ENGINES.size()), ENGINES.get(turn % ENGINES.size()), seed);

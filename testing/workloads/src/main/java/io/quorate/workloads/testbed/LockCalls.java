@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /// Clients acquire locks and win elections through the server's services. They repeat their calls
 /// at other members, also while they hold the lock, and give up earlier calls sooner or later, as a
@@ -58,7 +59,7 @@ final class LockCalls extends TestbedWorkload {
 
   LockCalls(Setup setup, Testbed testbed, int clients) {
     super(setup, testbed, "one holder at a time", 300);
-    addClients(clients, () -> new Contender()::step);
+    Stream.generate(Contender::new).limit(clients).forEach(this::addClient);
     testbed.onNewGeneration(_ -> {
       holderKeys.clear();
       lastTokens.clear();
@@ -79,13 +80,14 @@ final class LockCalls extends TestbedWorkload {
     }
   }
 
-  private final class Contender {
+  private final class Contender implements Client {
     /// 0 if the client has none.
     private long lease;
 
     private int leaseGeneration;
 
-    void step() {
+    @Override
+    public boolean step() {
       if (lease == 0) {
         lease = random.nextLong(1, Long.MAX_VALUE);
         repeat(
@@ -95,14 +97,28 @@ final class LockCalls extends TestbedWorkload {
       }
       Optional<String> key = new Turn(lease, leaseGeneration).acquireAndHold();
       if (key.isEmpty() || oneIn(LOCKS_PER_LEASE) || testbed.haveFaultsEnded()) {
-        revokedLeases.add(lease);
-        revoke(lease);
-        lease = 0;
+        giveUpLease();
       } else {
         repeat(
             LockGrpc.getUnlockMethod(),
             UnlockRequest.newBuilder().setKey(ByteString.copyFromUtf8(key.get())).build());
       }
+      return true;
+    }
+
+    /// A call whose member has crashed may have entered the queue after the lock was released. The
+    /// clients behind its key wait until the lease ends.
+    @Override
+    public void close() {
+      if (lease != 0) {
+        giveUpLease();
+      }
+    }
+
+    private void giveUpLease() {
+      revokedLeases.add(lease);
+      revoke(lease);
+      lease = 0;
     }
   }
 

@@ -39,7 +39,7 @@ abstract class TestbedWorkload implements Workload {
 
   private final String promise;
   private final int pauseMillisMax;
-  private final List<Runnable> clientSteps = new ArrayList<>();
+  private final List<Client> clients = new ArrayList<>();
   private int startedClients;
   private long answers;
   private long lastValue;
@@ -55,7 +55,17 @@ abstract class TestbedWorkload implements Workload {
 
   /// @param newClient creates a client, and returns the step that the client repeats
   final void addClients(int count, Supplier<Runnable> newClient) {
-    Stream.generate(newClient).limit(count).forEach(clientSteps::add);
+    Stream.generate(newClient)
+        .limit(count)
+        .forEach(step ->
+            addClient(() -> {
+              step.run();
+              return true;
+            }));
+  }
+
+  final void addClient(Client client) {
+    clients.add(client);
   }
 
   @Override
@@ -75,7 +85,7 @@ abstract class TestbedWorkload implements Workload {
 
   @Override
   public final int clients(int nodes) {
-    return clientSteps.size();
+    return clients.size();
   }
 
   @Override
@@ -85,11 +95,7 @@ abstract class TestbedWorkload implements Workload {
 
   @Override
   public final Client client(EtcdClient connection, RandomGenerator unused) {
-    Runnable step = clientSteps.get(startedClients++);
-    return () -> {
-      step.run();
-      return true;
-    };
+    return clients.get(startedClients++);
   }
 
   /// Checks the rules that need all responses.
