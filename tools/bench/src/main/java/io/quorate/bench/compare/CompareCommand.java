@@ -244,7 +244,8 @@ public final class CompareCommand extends ComparisonCommand {
             : ZooKeeperServers.ofZooKeeper(zooKeeper, folder.resolve("zookeeper"));
     long end = System.nanoTime();
     List<Comparison.Result> results =
-        new ZooKeeperComparison(ours, theirs, valueSize).measure(rounds, requests, warmUp);
+        new ZooKeeperComparison(ours, theirs, valueSize)
+            .measure(roundsWith(theirs.side().name()), requests, warmUp);
     Comparison comparison =
         Comparison.of(
             setting(ours.side(), theirs.side(), warmUp),
@@ -305,34 +306,15 @@ public final class CompareCommand extends ComparisonCommand {
 
   private Comparison.Result compare(Workload workload, MeasuredCluster ours, MeasuredCluster theirs)
       throws InterruptedException {
-    List<Map<Metric, Double>> ourRounds = new ArrayList<>();
-    List<Map<Metric, Double>> theirRounds = new ArrayList<>();
     try (LoadProcess ourLoad = warmLoad(workload, ours, warmUp);
         LoadProcess theirLoad = warmLoad(workload, theirs, theirWarmUp())) {
-      int last = rounds;
-      for (int round = 1; round <= last; round++) {
-        Rounds.inTurns(
-            round,
-            List.of(
-                () -> ourRounds.add(ours.measure(ourLoad)),
-                () -> theirRounds.add(theirs.measure(theirLoad))));
-        say(
-            "%s: round %d of %d: %s, %s %s",
-            workload.name(),
-            round,
-            last,
-            summary(ourRounds.getLast()),
-            theirs.side().name(),
-            summary(theirRounds.getLast()));
-        if (failOnRegression
-            && round == rounds
-            && RegressionRule.isInDoubt(Comparison.Result.of(workload, ourRounds, theirRounds))) {
-          say("%s: the verdict is in doubt, so the rounds are doubled", workload.name());
-          last = 2 * rounds;
-        }
-      }
+      return roundsWith(theirs.side().name())
+          .measure(workload, () -> ours.measure(ourLoad), () -> theirs.measure(theirLoad));
     }
-    return Comparison.Result.of(workload, ourRounds, theirRounds);
+  }
+
+  private PairedRounds roundsWith(String theirName) {
+    return new PairedRounds(rounds, failOnRegression, theirName, err()::println);
   }
 
   private LoadProcess warmLoad(Workload workload, MeasuredCluster cluster, long unmeasured) {
@@ -362,13 +344,6 @@ public final class CompareCommand extends ComparisonCommand {
     ours.startAfresh();
     theirs.startAfresh();
     return Comparison.Result.of(workload, ourRounds, theirRounds);
-  }
-
-  private static String summary(Map<Metric, Double> round) {
-    return "%,.0f/s at %,.1f us of CPU"
-        .formatted(
-            round.getOrDefault(Metric.requestsPerSecond, 0.0),
-            round.getOrDefault(Metric.nodesCpuMicrosPerRequest, 0.0));
   }
 
   private long theirWarmUp() {

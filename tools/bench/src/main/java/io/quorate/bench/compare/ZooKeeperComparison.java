@@ -47,7 +47,7 @@ final class ZooKeeperComparison {
   /// @param requests in each round
   /// @param warmUp of each workload, for both. As in the rounds, one client sends only a part of
   ///   them
-  List<Comparison.Result> measure(int rounds, long requests, long warmUp)
+  List<Comparison.Result> measure(PairedRounds rounds, long requests, long warmUp)
       throws IOException, InterruptedException {
     List<Comparison.Result> results = new ArrayList<>();
     prepare(ours);
@@ -56,16 +56,12 @@ final class ZooKeeperComparison {
       long unmeasured = Math.max(1, workload.single() ? warmUp / SINGLE_WARM_UP_DIVISOR : warmUp);
       round(ours, workload, unmeasured);
       round(theirs, workload, unmeasured);
-      List<Map<Metric, Double>> ourRounds = new ArrayList<>();
-      List<Map<Metric, Double>> theirRounds = new ArrayList<>();
-      for (int i = 0; i < rounds; i++) {
-        Rounds.inTurns(
-            i + 1,
-            List.of(
-                () -> ourRounds.add(round(ours, workload, workload.requests(requests))),
-                () -> theirRounds.add(round(theirs, workload, workload.requests(requests)))));
-      }
-      results.add(Comparison.Result.of(workload, ourRounds, theirRounds));
+      long measured = workload.requests(requests);
+      results.add(
+          rounds.measure(
+              workload,
+              () -> round(ours, workload, measured),
+              () -> round(theirs, workload, measured)));
     }
     return results;
   }
