@@ -40,14 +40,16 @@ class SpeedProcessTest {
       "bench tenants --workload=active --alone --tenants=300 --rounds=4 --seconds=15"
           + " --warm-up=24000 --cpu-limit=1.25";
 
+  /// A p99 depends on the few seconds of a restart, so one round says too little.
   private static final String RESTART =
-      "bench tenants --json --workload=restart --tenants=300 --rounds=1 --seconds=30 --warm-up=27000";
+      "bench tenants --json --workload=restart --tenants=300 --rounds=3 --seconds=30 --warm-up=27000";
 
   /// The highest p99 during a rolling restart, as a multiple of etcd's.
   private static final double RESTART_P99_LIMIT = 5;
 
+  /// A round takes less than a second, and the JIT compilers are still busy in the first ones.
   private static final String ZOOKEEPER_SIZES =
-      "--zookeeper-port --warm-up=60000 --rounds=5 --requests=15000";
+      "--zookeeper-port --warm-up=60000 --rounds=10 --requests=15000";
 
   /// Variables that change the settings of a server or its JVM. The build sets one of them for
   /// other tests.
