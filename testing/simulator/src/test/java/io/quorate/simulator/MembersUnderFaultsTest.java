@@ -14,6 +14,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -52,6 +53,12 @@ class MembersUnderFaultsTest {
         .forEach(seed ->
             assertThat(Simulation.run(scenarios.of(seed), List.of(new LastCopyIsKept())).failure())
                 .isEmpty());
+  }
+
+  /// With this seed, a snapshot ends at the index of a configuration that was never committed.
+  @Test
+  void the_configuration_of_a_snapshot_counts_in_place_of_a_replaced_one() {
+    assertThat(Simulation.run(swarm(EngineName.RAFT).scenario(127496413)).failure()).isEmpty();
   }
 
   private static Swarm swarm(EngineName engine) {

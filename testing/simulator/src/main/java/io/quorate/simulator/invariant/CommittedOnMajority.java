@@ -87,8 +87,11 @@ final class CommittedOnMajority implements Observer.OnSubmit, Observer.OnRun {
         requireQuorum(member, new EntryId(log.termAt(index), index));
       }
     }
-    if (after.engine().configurationIndex() <= commit) {
-      decided = Math.max(decided, after.engine().configurationIndex());
+    long latest = after.engine().configurationIndex();
+    if (decided < latest && latest <= commit) {
+      decided = latest;
+      // A snapshot may end at an index where another log had a configuration that was replaced.
+      know(decided, after.engine().configuration());
     }
   }
 
