@@ -47,9 +47,10 @@ class SpeedProcessTest {
   /// The highest p99 during a rolling restart, as a multiple of etcd's.
   private static final double RESTART_P99_LIMIT = 5;
 
-  /// A round takes less than a second, and the JIT compilers are still busy in the first ones.
+  /// The CPU per request falls to a third or less in the first few hundred thousand requests of a
+  /// workload. Rounds among those would show whose JIT compilers were ahead.
   private static final String ZOOKEEPER_SIZES =
-      "--zookeeper-port --warm-up=60000 --rounds=10 --requests=15000";
+      "--zookeeper-port --warm-up=300000 --rounds=10 --requests=70000";
 
   /// Variables that change the settings of a server or its JVM. The build sets one of them for
   /// other tests.
