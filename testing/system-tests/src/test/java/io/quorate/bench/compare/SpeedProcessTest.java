@@ -47,8 +47,8 @@ class SpeedProcessTest {
   /// The highest p99 during a rolling restart, as a multiple of etcd's.
   private static final double RESTART_P99_LIMIT = 5;
 
-  /// The CPU per request falls to a third or less in the first few hundred thousand requests of a
-  /// workload. Rounds among those would show whose JIT compilers were ahead.
+  /// The CPU per request falls by about half or more in the first few hundred thousand requests of
+  /// a workload. Rounds among those would show whose JIT compilers were ahead.
   private static final String ZOOKEEPER_SIZES =
       "--zookeeper-port --warm-up=300000 --rounds=10 --requests=70000";
 
