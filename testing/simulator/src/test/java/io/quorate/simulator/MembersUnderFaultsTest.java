@@ -44,21 +44,29 @@ class MembersUnderFaultsTest {
   @ParameterizedTest
   @EnumSource(EngineName.class)
   void no_change_leaves_only_damaged_copies(EngineName engine) {
-    DefectScenarios scenarios =
-        new DefectScenarios(
-            List.of(FaultKind.MEMBERS, FaultKind.REMOVALS, FaultKind.DAMAGED_VALUE),
-            DefectSettings.of("clients 2, every 60, lasts 100, millis 3000, rate 200, revisions 1"),
-            engine);
     Seeds.of(2, 10, 6)
-        .forEach(seed ->
-            assertThat(Simulation.run(scenarios.of(seed), List.of(new LastCopyIsKept())).failure())
-                .isEmpty());
+        .forEach(seed -> assertThat(runWithDamagedValues(engine, seed).failure()).isEmpty());
+  }
+
+  /// With this seed, a put checks the previous value, and a second read would find it damaged.
+  @Test
+  void a_command_keeps_the_value_that_it_has_checked() {
+    assertThat(runWithDamagedValues(EngineName.MULTI_PAXOS, 896569882).failure()).isEmpty();
   }
 
   /// With this seed, a snapshot ends at the index of a configuration that was never committed.
   @Test
   void the_configuration_of_a_snapshot_counts_in_place_of_a_replaced_one() {
     assertThat(Simulation.run(swarm(EngineName.RAFT).scenario(127496413)).failure()).isEmpty();
+  }
+
+  private static SimulationResult runWithDamagedValues(EngineName engine, long seed) {
+    DefectScenarios scenarios =
+        new DefectScenarios(
+            List.of(FaultKind.MEMBERS, FaultKind.REMOVALS, FaultKind.DAMAGED_VALUE),
+            DefectSettings.of("clients 2, every 60, lasts 100, millis 3000, rate 200, revisions 1"),
+            engine);
+    return Simulation.run(scenarios.of(seed), List.of(new LastCopyIsKept()));
   }
 
   private static Swarm swarm(EngineName engine) {

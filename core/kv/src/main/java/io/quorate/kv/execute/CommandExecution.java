@@ -57,18 +57,7 @@ public final class CommandExecution {
     this.obsolete = obsolete;
     this.writer = writer;
     this.tree = tree;
-    this.readableValues = new NeededValues(keys, log::view, this::isReadable);
-  }
-
-  /// Commands that need old values check this before they change anything. Otherwise a damaged file
-  /// would stop the node in the middle of a command, and again after each start.
-  private boolean isReadable(Version version) {
-    try {
-      return log.isInMemory(version.revision(), version.sub())
-          || log.view().read(version).modRevision() > 0;
-    } catch (LostValueException _) {
-      return false;
-    }
+    this.readableValues = new NeededValues(keys, log::view, writer::isReadable);
   }
 
   public KvResult execute(Command command) {

@@ -3,7 +3,6 @@ package io.quorate.kv.execute;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
 import io.quorate.kv.KeyValue;
-import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.kv.range.PresentKeys;
 import io.quorate.kv.tree.TreeStore;
@@ -19,12 +18,11 @@ public final class KeysOfTree extends PresentKeys implements TreeStore {
 
   public KeysOfTree(
       KeyTree keys,
-      ChangeLog log,
       Leases leases,
       PreparedTransactions preparedTransactions,
       Revisions revisions,
       KvWriter writer) {
-    super(keys, log::view);
+    super(keys, writer::values);
     this.keys = keys;
     this.leases = leases;
     this.preparedTransactions = preparedTransactions;

@@ -25,6 +25,7 @@ public final class KvWriter implements TxnPlan.Target {
   private final ChangeLog log;
   private final Revisions revisions;
   private final Fingerprint fingerprint;
+  private final CheckedValues checked;
 
   private TxnReads reads = new TxnReads(true);
 
@@ -43,6 +44,7 @@ public final class KvWriter implements TxnPlan.Target {
     this.log = log;
     this.revisions = revisions;
     this.fingerprint = fingerprint;
+    this.checked = new CheckedValues(log);
     this.hasTree = keys.living(Tree.MARKER) != null;
     this.quotas = keys.count(Tree.QUOTAS, Tree.END_OF_QUOTAS);
     keys.beforeHugeKey(this::awaitTurn);
@@ -60,7 +62,19 @@ public final class KvWriter implements TxnPlan.Target {
   /// The command has made its changes, or has failed.
   public void end() {
     mayWait = false;
+    checked.release();
     log.endTurn();
+  }
+
+  /// Commands that need old values check this before they change anything. Otherwise a damaged file
+  /// would stop the node in the middle of a command, and again after each start.
+  boolean isReadable(Version version) {
+    return checked.check(version, mayWait);
+  }
+
+  /// Where the current command reads old values.
+  ChangeLog.View values() {
+    return checked.view();
   }
 
   private void awaitTurn() {
@@ -93,7 +107,7 @@ public final class KvWriter implements TxnPlan.Target {
   public RangeResult range(KvOperation.Range range) {
     long views = keys.views();
     RangeResult result =
-        reads.range(keys, log.view(), revisions.last(), revisions.compacted(), range);
+        reads.range(keys, values(), revisions.last(), revisions.compacted(), range);
     if (mayWait && keys.views() > views && revisions.allChanges() > 0) {
       log.makeRoom(keys, true);
     }
@@ -110,7 +124,7 @@ public final class KvWriter implements TxnPlan.Target {
     if (put.ignoreValue() || put.ignoreLease()) {
       Version old = keys.living(put.key());
       if (old != null) {
-        value = put.ignoreValue() ? log.view().read(old).value() : value;
+        value = put.ignoreValue() ? values().read(old).value() : value;
         lease = put.ignoreLease() ? old.lease() : lease;
       }
     }

@@ -117,7 +117,7 @@ public final class KvStore {
     this.revisions = new Revisions(revision, compactRevision);
     this.obsolete = new ObsoleteVersions(keys, log);
     this.writer = new KvWriter(keys, log, revisions, fingerprint);
-    Tree tree = new Tree(new KeysOfTree(keys, log, leases, preparations, revisions, writer));
+    Tree tree = new Tree(new KeysOfTree(keys, leases, preparations, revisions, writer));
     this.execution =
         new CommandExecution(keys, log, preparations, leases, revisions, obsolete, writer, tree);
     this.valuesInMemory =
