@@ -6,9 +6,10 @@ import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.ChangeLog.LoggedChange;
 import io.quorate.kv.mvcc.SortFile;
 import io.quorate.kv.mvcc.Version;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /// The old values that the current command has checked before its first change.
@@ -20,12 +21,15 @@ final class CheckedValues {
   /// No account counts this memory. Further values are checked, and read again when they are used.
   private static final long HELD_BYTES_MAX = 1 << 20;
 
+  private static final Comparator<Id> ORDER =
+      Comparator.comparingLong(Id::revision).thenComparingInt(Id::sub);
+
   private record Id(long revision, int sub) {}
 
   private final ChangeLog log;
 
-  /// Concurrent, because other threads read long answers through a [#view].
-  private Map<Id, KeyValue> held = new ConcurrentHashMap<>();
+  /// Other threads get a [#view] only with an answer. By then, its map is empty for good.
+  private Map<Id, KeyValue> held = new TreeMap<>(ORDER);
 
   private long heldBytes;
 
@@ -62,7 +66,7 @@ final class CheckedValues {
   void release() {
     if (heldBytes > 0) {
       held.clear(); // an answer may keep its view
-      held = new ConcurrentHashMap<>();
+      held = new TreeMap<>(ORDER);
       heldBytes = 0;
     }
   }
