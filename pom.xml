@@ -79,13 +79,11 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <quorate.url>https://example.com/quorate</quorate.url>
-    <!-- Modules for programs on Java 17 set a lower release, and run their tests with an older JVM. By default
-      that is Maven's own. -->
+    <!-- Modules for programs on Java 17 set a lower release, and run their tests with the JVM named here. The
+      scripts in .ci name a Java 17. -->
     <maven.compiler.release>25</maven.compiler.release>
     <quorate.older.java>${java.home}/bin/java</quorate.older.java>
     <quorate.test.java></quorate.test.java>
-    <!-- The toolchain finds it. -->
-    <quorate.javadoc>javadoc</quorate.javadoc>
     <!-- The tags of tests that do not run. The profiles for -Dquorate.effort change them (CONTRIBUTING.md). -->
     <quorate.test.excluded>system | slow | campaign | nightly</quorate.test.excluded>
     <quorate.test.tasks>rewrite</quorate.test.tasks>
@@ -98,7 +96,7 @@
     <!-- What tests print goes to files beside their reports. OutputOnFailure shows it at a failure. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Links and parameters in comments are not checked by default: only a compiler with its own process sees the
-      links, so a wrong one would break the build with some JDKs only. `.ci/run` sets this to "reference/private". -->
+      links, and that is slower. `.ci/run` starts one, and sets this to "reference/private". -->
     <quorate.references>-reference</quorate.references>
     <!-- True in modules that no other program depends on. -->
     <maven.install.skip>false</maven.install.skip>
@@ -111,37 +109,36 @@
     <!-- Modules whose tests compute for long use this instead. With less inlining, that compiler pays for them. -->
     <quorate.test.optimising>-XX:MaxInlineLevel=9 -XX:InlineSmallCode=600 -XX:FreqInlineSize=80</quorate.test.optimising>
     <quorate.test.options>-ea --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xmx1g ${quorate.test.jvm}</quorate.test.options>
-    <surefire.version>3.6.0</surefire.version>
+    <surefire.version>3.7.0</surefire.version>
 
     <!-- Annotations for null and for the public API, and the checks that read them. -->
     <jspecify.version>1.0.1</jspecify.version>
     <apiguardian.version>1.1.2</apiguardian.version>
-    <errorprone.version>2.52.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <!-- Tests. -->
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <axe.version>4.10.2</axe.version>
-    <mermaid.version>11.6.0</mermaid.version>
+    <axe.version>4.14.1</axe.version>
+    <mermaid.version>11.15.0</mermaid.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <zookeeper.version>3.9.6</zookeeper.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
     <curator.version>5.9.0</curator.version>
-    <dropwizard.version>4.2.38</dropwizard.version>
-    <snappy.version>1.1.10.8</snappy.version>
-    <kerby.version>2.1.1</kerby.version>
+    <dropwizard.version>4.2.40</dropwizard.version>
+    <snappy.version>1.1.10.13</snappy.version>
+    <kerby.version>2.1.2</kerby.version>
 
-    <artemis.version>2.57.0</artemis.version>
+    <artemis.version>2.58.0</artemis.version>
     <pooled-jms.version>3.2.6</pooled-jms.version>
     <mysql.version>26.10.0</mysql.version>
-    <!-- Services and clients. protoc-gen-grpc-java lags behind the library. -->
-    <grpc.version>1.85.1</grpc.version>
-    <grpc.protoc.version>1.83.1</grpc.protoc.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <!-- Services and clients. -->
+    <grpc.version>1.86.0</grpc.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <!-- The API is generated and compiled for this one, so programs may keep theirs. -->
     <protobuf.oldest.version>3.25.9</protobuf.oldest.version>
     <netty.version>4.2.22.Final</netty.version>
     <!-- Metrics of the client, for programs that have it. -->
-    <micrometer.version>1.18.0</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- Bounded queues between threads. -->
     <jctools.version>4.0.7</jctools.version>
     <!-- etcd's configuration file. -->
@@ -149,11 +146,11 @@
     <!-- Password hashes of etcd's users. -->
     <bcrypt.version>0.10.2</bcrypt.version>
     <!-- For the JSON of protocol buffers; the version that gRPC uses. -->
-    <gson.version>2.14.0</gson.version>
+    <gson.version>2.15.0</gson.version>
     <!-- JSON web tokens of etcd's users. -->
-    <nimbus.version>10.10</nimbus.version>
+    <nimbus.version>10.11.2</nimbus.version>
     <!-- Archives in S3, and their encryption. -->
-    <aws.version>2.59.7</aws.version>
+    <aws.version>2.61.10</aws.version>
     <tink.version>1.24.0</tink.version>
     <!-- The command line. -->
     <picocli.version>4.7.7</picocli.version>
@@ -162,17 +159,17 @@
     <!-- The page of the console: Preact with its templates. -->
     <htm.version>3.1.1</htm.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>3.2.3</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <!-- Transactions over databases; the drivers are for tests. -->
     <jakarta.transaction.version>2.0.1</jakarta.transaction.version>
-    <jakarta.cdi.version>4.0.1</jakarta.cdi.version>
-    <postgresql.version>42.7.14</postgresql.version>
-    <mariadb.version>3.5.6</mariadb.version>
-    <agroal.version>3.2.1</agroal.version>
-    <hikari.version>7.0.2</hikari.version>
+    <jakarta.cdi.version>5.0.0</jakarta.cdi.version>
+    <postgresql.version>42.7.15</postgresql.version>
+    <mariadb.version>4.0.0</mariadb.version>
+    <agroal.version>3.3</agroal.version>
+    <hikari.version>7.1.0</hikari.version>
     <!-- Logging. -->
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
   </properties>
 
   <dependencyManagement>
@@ -241,8 +238,8 @@
         <version>${jakarta.transaction.version}</version>
       </dependency>
       <dependency>
-        <groupId>jakarta.enterprise</groupId>
-        <artifactId>jakarta.enterprise.cdi-api</artifactId>
+        <groupId>jakarta.cdi</groupId>
+        <artifactId>jakarta.cdi-api</artifactId>
         <version>${jakarta.cdi.version}</version>
       </dependency>
       <dependency>
@@ -495,11 +492,11 @@
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
@@ -513,7 +510,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
@@ -531,12 +528,9 @@
               <arg>-Xdoclint:-missing</arg>
               <arg>-Xdoclint:${quorate.references}</arg>
               <arg>-Werror</arg>
-              <!-- The compiler, too, ends soon: half the processor time of a build. -->
+              <!-- For a compiler with its own process, which ends soon, too. -->
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <!-- See the profile "compiler-cache". Without the file these have no effect. -->
-              <arg>-J-XX:AOTCache=${maven.multiModuleProjectDirectory}/target/javac.aot</arg>
-              <arg>-J-Xlog:disable</arg>
             </compilerArgs>
           </configuration>
           <executions>
@@ -611,23 +605,23 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>license-maven-plugin</artifactId>
-          <version>2.7.1</version>
+          <version>2.11.1</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
         </plugin>
         <!-- `mvn versions:display-property-updates -N` lists outdated dependencies. -->
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>versions-maven-plugin</artifactId>
-          <version>2.21.0</version>
+          <version>2.26.1</version>
           <configuration>
             <ruleSet>
               <ignoreVersions>
@@ -642,27 +636,9 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- It is not marked as thread-safe, but the only state that it shares is a cache, which it fills for
-        this POM before any module is built. .mvn/jvm.config hides Maven's warning about that. -->
-      <plugin>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <!-- If Maven itself runs on such a JDK, it compiles in its own JVM, where the compiler is warm. That
-                takes half the processor time. -->
-              <version>[25,)</version>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.3</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <goals>
@@ -671,10 +647,11 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.7,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
+                  <message>Quorate needs a JDK 25 or newer, and Maven runs on ${java.home}. Install one, and set JAVA_HOME to its folder.</message>
                 </requireJavaVersion>
               </rules>
             </configuration>
@@ -685,7 +662,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version>
+        <version>1.10.2</version>
         <executions>
           <execution>
             <phase>prepare-package</phase>
@@ -705,16 +682,6 @@
   </build>
 
   <profiles>
-    <!-- Maven runs on a JDK that can build this, so there is no toolchain. The one in PATH may be older. -->
-    <profile>
-      <id>own-jdk</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <quorate.javadoc>${java.home}/bin/javadoc</quorate.javadoc>
-      </properties>
-    </profile>
     <!-- Error Prone and NullAway on the sources; the compiler's own checks cover the tests, too. They take four
       times as long as compiling, so only `.ci/run` and `-Pchecks` ask for them. -->
     <profile>
@@ -733,16 +700,6 @@
                       <arg>--should-stop=ifError=FLOW</arg>
                       <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                       <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF -XepExcludedPaths:.*/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:AssertsEnabled=true</arg>
-                      <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                      <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                      <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                      <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                      <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                      <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                      <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                      <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                      <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                      <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
                     </compilerArgs>
                     <annotationProcessorPaths>
                       <path>
@@ -764,102 +721,6 @@
         </pluginManagement>
       </build>
     </profile>
-    <!-- The jar plugin adds the module descriptor with the jar tool of Maven's own JVM. An older JDK's refuses a
-      newer descriptor, so the toolchain's tool adds it. -->
-    <profile>
-      <id>module-descriptor</id>
-      <activation>
-        <jdk>(,25)</jdk>
-        <file>
-          <exists>${basedir}/src/main/java/module-info.java</exists>
-        </file>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-jar-plugin</artifactId>
-            <configuration>
-              <excludes combine.children="append">
-                <exclude>module-info.class</exclude>
-              </excludes>
-            </configuration>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>add-module-descriptor</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>jar</executable>
-                  <arguments>
-                    <argument>--update</argument>
-                    <argument>--file</argument>
-                    <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
-                    <argument>-C</argument>
-                    <argument>${project.build.outputDirectory}</argument>
-                    <argument>module-info.class</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- With Maven on an older JDK, each module starts two compilers. A training run on the smallest one creates an
-      AOT cache, which saves a third of their time. -->
-    <profile>
-      <id>compiler-cache</id>
-      <activation>
-        <jdk>(,25)</jdk>
-        <file>
-          <missing>${maven.multiModuleProjectDirectory}/target/javac.aot</missing>
-        </file>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>compiler-cache</id>
-                <inherited>false</inherited>
-                <phase>generate-sources</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>javac</executable>
-                  <outputFile>${project.build.directory}/javac-training.log</outputFile>
-                  <!-- The build of the module reports errors. -->
-                  <successCodes>0,1,2</successCodes>
-                  <arguments>
-                    <argument>-J-XX:+UseSerialGC</argument>
-                    <argument>-J-XX:TieredStopAtLevel=1</argument>
-                    <argument>-J-XX:AOTCacheOutput=${project.build.directory}/javac.aot</argument>
-                    <argument>--release=25</argument>
-                    <argument>-Xlint:all</argument>
-                    <argument>-Xdoclint:all/private,-missing</argument>
-                    <argument>-d</argument>
-                    <argument>${project.build.directory}/javac-training</argument>
-                    <argument>--module-path</argument>
-                    <classpath/>
-                    <argument>--module-source-path=io.quorate.bytes=core/bytes/src/main/java</argument>
-                    <argument>--module=io.quorate.bytes</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- Sources and Javadoc are made in the phase "install" only, because they take longer than the jar. -->
     <profile>
       <id>modular</id>
@@ -874,7 +735,6 @@
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
             <executions>
-              <!-- The Javadoc plugin reads module descriptors in Maven's own JVM, which may be too old for them. -->
               <execution>
                 <id>javadoc</id>
                 <phase>install</phase>
@@ -883,7 +743,7 @@
                 </goals>
                 <configuration>
                   <skip>${maven.javadoc.skip}</skip>
-                  <executable>${quorate.javadoc}</executable>
+                  <executable>${java.home}/bin/javadoc</executable>
                   <classpathScope>compile</classpathScope>
                   <arguments>
                     <argument>-J-XX:+UseSerialGC</argument>
@@ -924,7 +784,7 @@
           </plugin>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <id>sources</id>
@@ -955,7 +815,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Layout. Maven itself must run on JDK 25 here: `-Pformat spotless:check` or `spotless:apply`. -->
+    <!-- Layout: `-Pformat spotless:check` or `spotless:apply`. -->
     <profile>
       <id>format</id>
       <build>
@@ -963,7 +823,7 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
+            <version>3.12.0</version>
             <configuration>
               <java>
                 <googleJavaFormat>

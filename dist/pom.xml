@@ -64,7 +64,7 @@
               <outputDirectory>${project.build.directory}/licences</outputDirectory>
               <thirdPartyFilename>libraries.txt</thirdPartyFilename>
               <fileTemplate>${project.basedir}/src/main/licences/libraries.ftl</fileTemplate>
-              <includeScopes>compile,runtime</includeScopes>
+              <includedScopes>compile,runtime</includedScopes>
               <excludedGroups>^io\.quorate$</excludedGroups>
               <failOnMissing>true</failOnMissing>
             </configuration>
@@ -157,7 +157,7 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.1</version>
+            <version>2.9.3</version>
             <executions>
               <execution>
                 <phase>package</phase>

@@ -48,13 +48,13 @@
     <dependency>
       <groupId>io.opentelemetry.instrumentation</groupId>
       <artifactId>opentelemetry-grpc-1.6</artifactId>
-      <version>2.28.1-alpha</version>
+      <version>2.34.0-alpha</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-sdk-testing</artifactId>
-      <version>1.62.0</version>
+      <version>1.69.1</version>
       <scope>test</scope>
     </dependency>
 

@@ -15,7 +15,6 @@
 
   <properties>
     <quorate.test.parallel>true</quorate.test.parallel>
-    <micrometer.version>1.18.0</micrometer.version>
   </properties>
   <dependencies>
     <dependency>

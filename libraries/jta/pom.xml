@@ -30,8 +30,8 @@
     </dependency>
     <!-- The module of the API above requires these. On a class path nobody needs them. -->
     <dependency>
-      <groupId>jakarta.enterprise</groupId>
-      <artifactId>jakarta.enterprise.cdi-api</artifactId>
+      <groupId>jakarta.cdi</groupId>
+      <artifactId>jakarta.cdi-api</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>

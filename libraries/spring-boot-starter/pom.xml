@@ -16,14 +16,14 @@
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <maven.compiler.parameters>true</maven.compiler.parameters>
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <spring-boot3.version>3.5.16</spring-boot3.version>
     <!-- The versions that Spring Boot 4 manages. -->
-    <spring.version>7.1.0</spring.version>
-    <spring-integration.version>7.2.0</spring-integration.version>
-    <activemq.version>6.3.3</activemq.version>
-    <h2.version>2.5.252</h2.version>
-    <flyway.version>12.11.0</flyway.version>
+    <spring.version>7.1.1</spring.version>
+    <spring-integration.version>7.2.1</spring-integration.version>
+    <activemq.version>6.4.1</activemq.version>
+    <h2.version>2.6.260</h2.version>
+    <flyway.version>13.15.0</flyway.version>
   </properties>
   <dependencies>
     <dependency>
@@ -39,8 +39,8 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>jakarta.enterprise</groupId>
-      <artifactId>jakarta.enterprise.cdi-api</artifactId>
+      <groupId>jakarta.cdi</groupId>
+      <artifactId>jakarta.cdi-api</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>

@@ -257,7 +257,6 @@ class ProjectsProcessTest {
         "--quiet",
         "-Dmaven.repo.local=" + System.getProperty("quorate.repository"),
         "--projects=core/bytes",
-        "-Pmodule-descriptor", // which Maven uses with an older JDK
         "-Dmaven.test.skip=true",
         "package");
 

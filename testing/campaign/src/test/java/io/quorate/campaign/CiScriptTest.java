@@ -31,7 +31,6 @@ class CiScriptTest {
         "one", "<properties><quorate.test.parallel>true</quorate.test.parallel></properties>");
     project.script(".ci/maven", "");
     project.script("bin/shellcheck", "");
-    project.write("target/javac.aot", ""); // saves the training run of the compiler
   }
 
   @Test
