@@ -19,6 +19,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -190,7 +191,7 @@ final class RecoverQuorumCommand extends OfflineCommand {
     table.print(new PrintWriter(text, true));
     List<String> lines = new ArrayList<>(List.of("These transactions may be applied partially:"));
     text.toString().lines().forEach(lines::add);
-    return lines;
+    return Collections.unmodifiableList(lines);
   }
 
   /// Adds the logs of another survivor to the report.

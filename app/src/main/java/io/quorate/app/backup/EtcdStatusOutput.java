@@ -36,7 +36,7 @@ final class EtcdStatusOutput {
     }
   }
 
-  /// A value, and its names in a table, in JSON and in the form `fields`.
+  /// A value, and its names in a table, in JSON and in the form "fields".
   private record Figure(String column, String property, String field, Object value, String cell) {
     Figure(String column, String property, String field, Object value) {
       this(column, property, field, value, value.toString());

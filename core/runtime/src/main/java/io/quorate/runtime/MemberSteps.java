@@ -5,6 +5,7 @@ import static org.apiguardian.api.API.Status.INTERNAL;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -49,7 +50,7 @@ public final class MemberSteps {
         steps.add(ofVoters(minus(promoted.voters(), List.of(replaced)), wanted.members()));
       }
     }
-    return steps;
+    return Collections.unmodifiableList(steps);
   }
 
   /// One more voter than an even number needs no larger quorum, so the group survives if it fails.

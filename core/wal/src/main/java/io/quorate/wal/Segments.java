@@ -2,6 +2,7 @@ package io.quorate.wal;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -271,7 +272,7 @@ final class Segments implements AutoCloseable {
     for (; first < number; first++) {
       old.add(Segment.name(first));
     }
-    return old;
+    return Collections.unmodifiableList(old);
   }
 
   private synchronized void failToDrop(IOException cause) {

@@ -11,6 +11,7 @@ import io.quorate.simulator.fault.ScheduledFault;
 import io.quorate.simulator.workload.Workload;
 import io.quorate.simulator.world.Settings;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -388,7 +389,7 @@ public record Swarm(
         faults.add(new ScheduledFault(at, lasts, kind.draw(own, size, hardness)));
       }
     }
-    return faults;
+    return Collections.unmodifiableList(faults);
   }
 
   /// In one of four runs each node executes commands on another thread for some time.
@@ -444,7 +445,7 @@ public record Swarm(
         following.add(new ScheduledFault(at, random.nextLong(1L << FOLLOWS_LOG), next));
       }
     }
-    return following;
+    return Collections.unmodifiableList(following);
   }
 
   private List<FaultKind> chosen(RandomGenerator random) {

@@ -18,6 +18,7 @@ import io.quorate.simulator.recording.Source;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -205,7 +206,7 @@ public final class CommitCommand extends Subcommand {
     for (String moment : moments.split(",", -1)) {
       faults.add(maker.apply(parseOption(option, moment, StepId::parse), length));
     }
-    return faults;
+    return Collections.unmodifiableList(faults);
   }
 
   private CommitReport report(CommitResult run) {

@@ -4,6 +4,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Encoder;
 import io.quorate.kv.mvcc.KeyTail.InPage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
@@ -106,6 +107,6 @@ final class PageEncoder {
       moved.add(new MovedTail(Objects.requireNonNull(gap.key.tail()), place));
       filled += gap.length();
     }
-    return moved;
+    return Collections.unmodifiableList(moved);
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.protocol.NodeId;
 import io.quorate.protocol.paxos.PaxosMessage.Accepted;
 import io.quorate.protocol.paxos.PaxosMessage.Chosen;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,7 +72,7 @@ public final class Learner {
       effects.add(new Effect.Send(other, new Chosen(value)));
     }
     effects.add(new Effect.Emit(new Event.Chosen(value)));
-    return effects;
+    return Collections.unmodifiableList(effects);
   }
 
   /// The chosen value, if it is known here.

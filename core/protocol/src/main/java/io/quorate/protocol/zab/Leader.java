@@ -165,7 +165,7 @@ final class Leader {
       history.add(next);
       effects.addAll(send(followers, new Propose(next)));
     }
-    return effects;
+    return Collections.unmodifiableList(effects);
   }
 
   /// Step l.3.2.

@@ -17,6 +17,7 @@ import io.quorate.protocol.zab.ZabMessage.FromLeader;
 import io.quorate.protocol.zab.ZabMessage.Heartbeat;
 import io.quorate.protocol.zab.ZabMessage.Nomination;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -101,7 +102,7 @@ public final class Zab implements Engine {
     freeAt = now + electionTimeoutNanos;
     effects.add(timeouts.electionTimeout());
     effects.addAll(follower.receive(from, message));
-    return effects;
+    return Collections.unmodifiableList(effects);
   }
 
   /// Whether to follow another leader. An epoch has one leader at most, so the leader of a later
@@ -164,7 +165,7 @@ public final class Zab implements Engine {
     }
     List<Effect> effects = new ArrayList<>(leave());
     effects.add(timeouts.electionTimeout());
-    return effects;
+    return Collections.unmodifiableList(effects);
   }
 
   /// Has no leader any more.

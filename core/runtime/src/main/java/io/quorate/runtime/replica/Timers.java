@@ -4,6 +4,7 @@ import io.quorate.protocol.Timer;
 import io.quorate.runtime.peer.NodeHeartbeats;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +67,7 @@ public final class Timers {
       }
     }
     expired.forEach(this::disarm);
-    return expired;
+    return Collections.unmodifiableList(expired);
   }
 
   /// Whether a timer was due before this time, and is still armed.

@@ -8,6 +8,7 @@ import io.quorate.checker.Operation;
 import io.quorate.checker.specification.FifoQueue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -153,7 +154,7 @@ final class QueueSearch {
         return List.of(each);
       }
     }
-    return choices;
+    return Collections.unmodifiableList(choices);
   }
 
   /// Whether the two operations of a choice belong together in any case, and no other choice can be

@@ -2,6 +2,7 @@ package io.quorate.checker.transaction;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -102,7 +103,7 @@ final class Argument {
     }
     List<Claim> cycle = new ArrayList<>(List.of(best));
     cycle.addAll(path(best.to, best.from));
-    return cycle;
+    return Collections.unmodifiableList(cycle);
   }
 
   private void findPaths() {

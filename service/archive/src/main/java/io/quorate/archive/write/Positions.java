@@ -7,6 +7,7 @@ import io.quorate.api.archive.KeyspacePosition;
 import io.quorate.api.archive.ReadPositionRequest;
 import io.quorate.archive.format.Entry;
 import io.quorate.client.EtcdException;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -90,7 +91,7 @@ final class Positions {
         }
       }
     }
-    return confirmed;
+    return Collections.unmodifiableMap(confirmed);
   }
 
   boolean hasRestMark(Entry keyspace) {

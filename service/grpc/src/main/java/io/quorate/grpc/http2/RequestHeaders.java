@@ -179,12 +179,11 @@ public final class RequestHeaders {
       throw new IllegalArgumentException("a pseudo-header is unknown or repeated");
     }
     pseudoHeaders |= bit(name);
-    if (name == PseudoHeaderName.METHOD) {
-      method = value;
-    } else if (name == PseudoHeaderName.PATH) {
-      path = value;
-    } else if (name == PseudoHeaderName.AUTHORITY) {
-      authority = value;
+    switch (name) {
+      case METHOD -> method = value;
+      case PATH -> path = value;
+      case AUTHORITY -> authority = value;
+      default -> {}
     }
   }
 }

@@ -6,6 +6,7 @@ import java.util.AbstractSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -178,7 +179,7 @@ public final class ChunkedMap<K, V> extends AbstractMap<K, V> {
       }
     }
     before.forEach(entry -> changes.add(removal(entry)));
-    return changes;
+    return Collections.unmodifiableList(changes);
   }
 
   private Change<K, V> removal(Entry<K, V> entry) {

@@ -21,6 +21,7 @@ import io.quorate.server.call.activity.TenantConnections;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -152,7 +153,7 @@ public final class ConnectionLimit implements MetricSource, TenantConnections {
       remove(excess.getLast());
       groups.add(largest);
     }
-    return excess;
+    return Collections.unmodifiableList(excess);
   }
 
   /// Returns what accepts the connections of a port.

@@ -11,6 +11,7 @@ import io.quorate.server.cluster.TimelineCommand;
 import io.quorate.server.cluster.UsedRevisions;
 import io.quorate.store.KvGroup;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,7 +89,7 @@ final class RevisionJump {
         commands.add(new TimelineCommand.SetFloor(first.group(), target(empty, added)));
       }
     }
-    return commands;
+    return Collections.unmodifiableList(commands);
   }
 
   /// For the operator.

@@ -5,6 +5,7 @@ import io.quorate.bytes.Decoder;
 import io.quorate.kv.tree.Acl;
 import io.quorate.kv.tree.NodeStat;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;
@@ -142,6 +143,6 @@ public final class RecordReader {
     for (int left = count; left > 0; left--) {
       elements.add(element.read());
     }
-    return elements;
+    return Collections.unmodifiableList(elements);
   }
 }

@@ -168,7 +168,7 @@ final class SessionReads implements Workload {
       int place = asked.call() * PLACES + 2 * i;
       each.add(read(asked, key(i), response, versions, place, place + 1));
     }
-    return each;
+    return Collections.unmodifiableList(each);
   }
 
   private static Operation read(

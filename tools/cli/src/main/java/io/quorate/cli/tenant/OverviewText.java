@@ -20,6 +20,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.DoubleFunction;
@@ -236,7 +237,7 @@ record OverviewText(TenantOverview overview, PrintWriter out) {
                     archive.location()));
       }
     }
-    return lines;
+    return Collections.unmodifiableList(lines);
   }
 
   private static String age(long millis) {

@@ -15,6 +15,7 @@ import io.quorate.client.UserBinding;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,7 +70,7 @@ final class UserCopy {
           AuthGrpc.getRoleDeleteMethod(), AuthRoleDeleteRequest.newBuilder().setRole(name).build());
     }
     copied = wanted;
-    return added;
+    return Collections.unmodifiableList(added);
   }
 
   private static <T> List<T> missing(Set<T> from, Set<T> in) {

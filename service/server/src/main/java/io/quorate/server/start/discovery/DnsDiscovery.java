@@ -10,7 +10,6 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -83,7 +82,7 @@ final class DnsDiscovery {
 
   private static Set<InetAddress> resolved(String host) {
     try {
-      return new HashSet<>(Arrays.asList(InetAddress.getAllByName(host)));
+      return Set.copyOf(Arrays.asList(InetAddress.getAllByName(host)));
     } catch (UnknownHostException _) {
       return Set.of();
     }
