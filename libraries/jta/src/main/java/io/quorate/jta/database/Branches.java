@@ -82,6 +82,15 @@ interface Branches {
     setting.write(connection, value);
   }
 
+  /// Whether the application has made the session read-only, so that the database would also refuse
+  /// a write of the evidence.
+  default boolean refusesEvidence(Connection connection) throws SQLException {
+    return false;
+  }
+
+  /// Makes the driver accept savepoints in a branch that has begun.
+  default void allowSavepoints(Connection connection) throws SQLException {}
+
   /// Rolls back a transaction that a statement has begun while the connection commits
   /// automatically.
   default void rollbackOpenTransaction(Connection connection) throws SQLException {}

@@ -27,8 +27,9 @@ final class DatabaseBranch implements Branch {
   private final Database database;
   private final Session session;
   private final BranchId id;
-  private final boolean canWrite;
+  private final boolean isSetUp;
   private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.NEW);
+  private volatile boolean canWrite;
   private volatile boolean hasWritten;
   private volatile boolean hasOnlyRead = true;
 
@@ -37,9 +38,10 @@ final class DatabaseBranch implements Branch {
 
   private volatile OptionalInt isolation = OptionalInt.empty();
 
-  /// @param canWrite see [Branches#setUp]
-  DatabaseBranch(Database database, Session session, BranchId id, boolean canWrite) {
-    this.canWrite = canWrite;
+  /// @param isSetUp see [Branches#setUp]
+  DatabaseBranch(Database database, Session session, BranchId id, boolean isSetUp) {
+    this.isSetUp = isSetUp;
+    this.canWrite = isSetUp;
     this.database = database;
     this.session = session;
     this.id = id;
@@ -81,6 +83,7 @@ final class DatabaseBranch implements Branch {
   void begin() throws SQLException {
     if (is(Phase.NEW) && phase.compareAndSet(Phase.NEW, Phase.WORKING)) {
       try {
+        canWrite = isSetUp && !kind().refusesEvidence(session.connection());
         database.branches().begin(session, id, canWrite);
         if (isolation.isPresent()) {
           kind().setInBranch(session, Setting.ISOLATION, isolation.getAsInt());
@@ -94,9 +97,9 @@ final class DatabaseBranch implements Branch {
     }
   }
 
-  /// Whether a new isolation level would hold for this branch. A branch that has begun without any
-  /// work is taken back for that.
-  boolean allowOtherIsolation() throws SQLException {
+  /// Whether a new isolation level or access mode would hold for this branch. A branch that has
+  /// begun without any work is taken back for that.
+  boolean allowOtherMode() throws SQLException {
     try {
       if (!hasWorked && is(Phase.WORKING) && kind().takeBack(session, id)) {
         phase.compareAndSet(Phase.WORKING, Phase.NEW);
@@ -125,8 +128,10 @@ final class DatabaseBranch implements Branch {
   }
 
   /// The application is about to set a savepoint.
-  void noteSavepoint() {
+  void beforeSavepoint() throws SQLException {
+    begin();
     hasWorked = true;
+    kind().allowSavepoints(session.connection());
   }
 
   /// The application is about to execute this; any text that is no statement stands for unknown

@@ -152,6 +152,20 @@ final class MariaDbBranches implements Branches {
     }
   }
 
+  /// Some drivers keep read-only to themselves, and their connections still write.
+  @Override
+  public boolean refusesEvidence(Connection connection) throws SQLException {
+    return connection.isReadOnly()
+        && Sql.value(connection, "select 1 from dual where @@tx_read_only").isPresent();
+  }
+
+  /// `XA START` leaves auto-commit on, and then version 4 of the driver refuses savepoints. Only a
+  /// branch that has one pays for the switch. [Session#becomeIdle] undoes it.
+  @Override
+  public void allowSavepoints(Connection connection) throws SQLException {
+    connection.setAutoCommit(false);
+  }
+
   /// The driver knows whether a transaction is open, and sends nothing otherwise.
   @Override
   public void rollbackOpenTransaction(Connection connection) throws SQLException {

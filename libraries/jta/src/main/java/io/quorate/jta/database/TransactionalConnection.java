@@ -44,9 +44,13 @@ final class TransactionalConnection extends ConnectionHandle {
     return switch (method.getName()) {
       case "setTransactionIsolation" -> isolate(method, arguments);
       case "getTransactionIsolation" -> branch.isolation();
+      case "setReadOnly" -> {
+        var unused = branch.allowOtherMode(); // if it is too late, the driver decides
+        yield super.call(method, arguments);
+      }
       case "setSchema" -> setSchema(method, arguments);
       case "setSavepoint" -> {
-        branch.noteSavepoint();
+        branch.beforeSavepoint();
         yield super.call(method, arguments);
       }
       case "getAutoCommit" -> false;
@@ -62,7 +66,7 @@ final class TransactionalConnection extends ConnectionHandle {
   /// transaction may run on another one.
   private @Nullable Object isolate(Method method, @Nullable Object[] arguments) throws Throwable {
     int level = (Integer) Objects.requireNonNull(arguments[0]);
-    if (!branch.allowOtherIsolation()) {
+    if (!branch.allowOtherMode()) {
       if (level != branch.isolation()) {
         throw new SQLException(
             "the isolation level must be set before the first statement of a transaction", "25001");

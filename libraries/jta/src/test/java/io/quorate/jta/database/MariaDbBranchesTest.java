@@ -155,7 +155,7 @@ final class MariaDbBranchesTest {
   private static Database open(String schema, String user) throws SQLException {
     server.execute("create database if not exists " + schema);
     String url =
-        "jdbc:mariadb://127.0.0.1:%d/%s?user=%s&sslMode=disable"
+        "jdbc:mariadb://127.0.0.1:%d/%s?user=%s&sslMode=DISABLED"
             .formatted(server.port(), schema, user);
     return Database.open(
         "stock", DatabaseServer.dataSource(url), new PoolOptions(2, TIMEOUT, TIMEOUT));

@@ -68,7 +68,7 @@ public final class MariaDbServer extends DatabaseServer {
 
   @Override
   public String url(int through) {
-    return "jdbc:mariadb://127.0.0.1:%d/test?user=root&createDatabaseIfNotExist=true&sslMode=disable"
+    return "jdbc:mariadb://127.0.0.1:%d/test?user=root&createDatabaseIfNotExist=true&sslMode=DISABLED"
         .formatted(through);
   }
 
