@@ -64,17 +64,19 @@ function Server({ server, frame, engine, act }) {
   const look = down ? "down" : role === "leader" || role === "follower" ? role : "campaigning";
   const campaigns = look === "campaigning";
   const tally = { role: roleText(server), votes: votes.length, all: frame.servers.length };
-  const values = { server: id, role: campaigns ? t("live.tally", tally) : tally.role };
+  const termText = t(`term.${engine}`, { term });
+  const state = campaigns ? t("live.tally", tally) : tally.role;
+  // For control by voice, the label has all words of the button in their order. So the tooltip is outside it.
+  const values = { server: id, role: down ? state : t("live.state", { term: termText, state }) };
   const label = down ? t("live.restart", values) : t("live.kill", values);
   const first = Math.max(frame.firstIndex, Math.max(...frame.servers.map((each) => each.log.at(-1)?.index ?? 0)) - ENTRIES + 1);
   const side = place.y < 0 ? -1 : 1;
-  return html`<g class="server ${look} ${termClass(term ?? 0)}" transform=${move(place)} ...${button(label, () => act(toggle(server)))}>
-    <title>${label}</title>
+  return html`<g><title>${label}</title><g class="server ${look} ${termClass(term ?? 0)}" transform=${move(place)} ...${button(label, () => act(toggle(server)))}>
     <circle class="reach" r=${TIMER + 6} />
     <circle class="track" r=${TIMER} />
     <circle class="body" r=${SERVER} />
-    <text class="name" y=${down ? 9 : 2}>${id}</text>
-    ${!down && html`<text class="term" y="19">${t(`term.${engine}`, { term })}</text>`}
+    <text class="name" y=${down ? 9 : 2}>${id}</text>${" "}
+    ${!down && html`<text class="term" y="19">${termText}</text>`}${" "}
     <text class="role" y=${side * 60 + 5}>${tally.role}${campaigns && ` ${tally.votes}/${tally.all}`}</text>
     ${campaigns && frame.servers.map((voter, column) => html`<circle key=${`v${voter.id}`} class=${votes.includes(voter.id) ? "vote granted" : "vote"}
       r="4" cy="-27" transform="rotate(${(column - 2) * 24})" />`)}
@@ -82,7 +84,7 @@ function Server({ server, frame, engine, act }) {
       const entry = log.find(({ index }) => index === first + column);
       return html`<rect key=${first + column} class=${entryClass(entry)} x=${column * 14 - 41} y=${side * 79 - 6} width="11" height="11" rx="2.5" />`;
     })}
-  </g>`;
+  </g></g>`;
 }
 
 export const entryClass = (entry) => (entry ? `slot ${entry.held} ${termClass(entry.term)}` : "slot");

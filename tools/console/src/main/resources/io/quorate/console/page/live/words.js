@@ -16,8 +16,9 @@ Object.assign(words, {
   "term.multi-paxos": ["ballot {term}", "编号 {term}"],
   "term.zab": ["epoch {term}", "纪元 {term}"],
 
-  "live.kill": ["Kill server {server} ({role})", "终止服务器 {server}（{role}）"],
-  "live.restart": ["Restart server {server} ({role})", "重启服务器 {server}（{role}）"],
+  "live.state": ["{term}, {state}", "{term}，{state}"],
+  "live.kill": ["Kill server {server}: {role}", "终止服务器 {server}：{role}"],
+  "live.restart": ["Restart server {server}: {role}", "重启服务器 {server}：{role}"],
   "live.kill-help": ["Kill or restart server 1; likewise 2 to 5", "终止或重启服务器 1；2 至 5 同理"],
   "live.cut": ["Cut the link between {one} and {other}", "切断 {one} 和 {other} 之间的链路"],
   "live.heal": ["Heal the link between {one} and {other}", "恢复 {one} 和 {other} 之间的链路"],
@@ -59,7 +60,7 @@ Object.assign(words, {
     "它运行 Quorate 的 Java 代码，但本页面连接不到可用的控制台。以下命令可启动控制台：",
   ],
 
-  "live.tally": ["{role}, {votes} of {all} votes", "{role}，得到 {all} 票中的 {votes} 票"],
+  "live.tally": ["{role}, {votes}/{all} votes", "{role}，{votes}/{all} 票"],
   "live.message": ["{name} from server {from} to server {to}", "服务器 {from} 发给服务器 {to} 的 {name}"],
   "live.message-help": ["Read the messages under way", "查看途中的消息"],
   "live.message-number": ["Message {number} of {all}", "第 {number} 条，共 {all} 条"],
