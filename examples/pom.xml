@@ -54,7 +54,8 @@
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-sdk-testing</artifactId>
-      <version>1.69.1</version>
+      <!-- The one that the instrumentation is built for. -->
+      <version>1.68.0</version>
       <scope>test</scope>
     </dependency>
 

@@ -34,12 +34,13 @@ jobs:
     timeout-minutes: 350
     steps:
       - name: Install Git and Maven
+        # Debian's Maven is too old for the build, and only fetches the right one.
         run: |
-          apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git procps
+          apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git maven procps
           maven=3.10.3
-          curl -fsS "https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/$maven/apache-maven-$maven-bin.tar.gz" |
-            tar -xz -C /opt
-          echo "/opt/apache-maven-$maven/bin" >>"$GITHUB_PATH"
+          mvn -B -q dependency:copy "-Dartifact=org.apache.maven:apache-maven:$maven:tar.gz:bin" -DoutputDirectory=/tmp
+          tar -xzf "/tmp/apache-maven-$maven-bin.tar.gz" -C "$HOME"
+          echo "$HOME/apache-maven-$maven/bin" >>"$GITHUB_PATH"
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # upgrades build the releases
