@@ -23,7 +23,8 @@
     <spring-integration.version>7.2.1</spring-integration.version>
     <activemq.version>6.4.1</activemq.version>
     <h2.version>2.6.260</h2.version>
-    <flyway.version>13.15.0</flyway.version>
+    <!-- The one that Spring Boot brings. -->
+    <flyway.version>12.11.0</flyway.version>
   </properties>
   <dependencies>
     <dependency>
