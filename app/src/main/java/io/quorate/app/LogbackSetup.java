@@ -1,5 +1,7 @@
 package io.quorate.app;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -253,8 +255,9 @@ final class LogbackSetup {
               .with("logger", simpleName(event))
               .with("msg", event.getFormattedMessage());
       for (KeyValuePair field : fields(event)) {
-        line.with(
-            field.key, field.value instanceof Number ? field.value : String.valueOf(field.value));
+        // Strict parsers refuse the whole line if a name has half a surrogate pair.
+        String name = new String(field.key.getBytes(UTF_8), UTF_8);
+        line.with(name, field.value instanceof Number ? field.value : String.valueOf(field.value));
       }
       if (event.getThrowableProxy() != null) {
         line.with("stacktrace", ThrowableProxyUtil.asString(event.getThrowableProxy()));

@@ -248,7 +248,7 @@ class LogbackSetupTest {
     assertThat(text).matches("\\p{Print}*");
     JsonNode line = JsonMapper.builder().build().readTree(text);
     assertThat(line.get("msg").stringValue()).isEqualTo(HOSTILE);
-    assertThat(line.get(HOSTILE).stringValue()).isEqualTo(HOSTILE);
+    assertThat(line.get(HOSTILE.replace('\ud800', '?')).stringValue()).isEqualTo(HOSTILE);
     assertThat(line.get("stacktrace").stringValue()).contains(HOSTILE);
   }
 }
