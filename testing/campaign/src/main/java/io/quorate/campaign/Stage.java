@@ -22,7 +22,7 @@ enum Stage {
 
   static Stage of(TestClass test) {
     String name = test.simpleName();
-    if (name.equals("SpeedProcessTest")) {
+    if (name.endsWith("SpeedProcessTest")) {
       return SPEED;
     } else if (name.matches("(Backup)?UpgradeProcessTest|StoredDataTest")) {
       return UPGRADE;

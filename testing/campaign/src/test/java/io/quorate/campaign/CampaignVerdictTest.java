@@ -146,4 +146,14 @@ class CampaignVerdictTest {
     assertThat(classes.stream().map(Stage::of).distinct()).containsOnly(Stage.values());
     assertThat(classes).extracting(TestClass::name).doesNotHaveDuplicates();
   }
+
+  /// Together, the benchmarks take longer than the campaign waits for the end of a class.
+  @Test
+  void each_benchmark_of_this_project_has_its_own_class() throws IOException {
+    assertThat(TestClass.in(Checkout.ROOT))
+        .filteredOn(test -> Stage.of(test) == Stage.SPEED)
+        .hasSizeGreaterThan(1)
+        .allSatisfy(test ->
+            assertThat(Checkout.ROOT.resolve(test.path())).content().containsOnlyOnce("@Test"));
+  }
 }
