@@ -13,6 +13,10 @@ import io.quorate.kv.SortTarget;
 import io.quorate.kv.format.KvCodec;
 import io.quorate.kv.state.KvStore;
 import io.quorate.kv.state.KvView;
+import io.quorate.kv.tree.Acl;
+import io.quorate.kv.tree.TreeChange;
+import io.quorate.kv.tree.TreeRead;
+import io.quorate.kv.tree.TreeRequest;
 import io.quorate.memory.MemoryAccounts;
 import io.quorate.memory.MemoryTable;
 import io.quorate.memory.Share;
@@ -147,6 +151,38 @@ class PagedKeysTest {
           ofSeed.runRandomly(new SplittableRandom(seed));
           ofSeed.disk.plan(FaultPlan.NONE); // it keeps the state files reachable from their cleaner
         });
+  }
+
+  @Test
+  void only_a_read_of_a_znode_that_is_known_to_take_long_reads_a_file() throws IOException {
+    int znodes = 2000;
+    begin();
+    apply(new Command.AttachTreeSession(1, Bytes.EMPTY, 10, true));
+    long attachment = state.store().revision();
+    for (int i = 0; i < znodes; i++) {
+      TreeChange create =
+          new TreeChange.Create(
+              "/node" + i, Optional.of(key(i)), List.of(Acl.OPEN), TreeChange.Mode.PERSISTENT, 0);
+      List<TreeRequest> requests = List.of(new TreeRequest(List.of(create)));
+      apply(new Command.ChangeTree(1, attachment, i, List.of(), requests, true));
+      settle();
+    }
+    restart();
+
+    SplittableRandom random = new SplittableRandom(1);
+    int quickReads = 0;
+    for (int i = 0; i < 5 * znodes; i++) {
+      int number = random.nextInt(znodes) / (i % 2 == 0 ? 1 : 100); // some are read often
+      String path = "/node" + number;
+      int before = reads;
+      boolean takesLong = state.store().nodes().takesLong(path, false);
+      TreeRead.Data found = (TreeRead.Data) state.store().nodes().data(path, List.of());
+      assertThat(takesLong || reads == before).as("%s waits for a disk", path).isTrue();
+      assertThat(found.data()).contains(key(number));
+      quickReads += takesLong ? 0 : 1;
+      settle();
+    }
+    assertThat(quickReads).isBetween(znodes / 10, 4 * znodes);
   }
 
   private void runRandomly(SplittableRandom random) throws IOException {

@@ -7,6 +7,7 @@ import io.quorate.kv.KeyValue;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// All keys, and the numbers of their versions: a copy-on-write B-tree. Nodes that a [Checkpoint]
@@ -293,6 +294,14 @@ public final class KeyTree extends KeyMap {
     Leaf leaf = leafInMemory(key);
     int at = leaf == null ? -1 : leaf.find(key);
     return leaf != null && (at < 0 || leaf.searchedRuns(at, revision).isInMemory(revision));
+  }
+
+  /// Whether a key can be read without a file, and has no newest version that fails the test. Takes
+  /// a single search.
+  public boolean isInMemory(Bytes key, Predicate<Version> test) {
+    Leaf leaf = leafInMemory(key);
+    int at = leaf == null ? -1 : leaf.find(key);
+    return leaf != null && (at < 0 || test.test(Version.newest(leaf, at)));
   }
 
   /// Whether a page may be in a file only.

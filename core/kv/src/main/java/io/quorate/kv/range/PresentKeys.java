@@ -41,11 +41,15 @@ public class PresentKeys implements TreeSource {
 
   @Override
   public boolean isInMemory(Bytes key) {
-    if (keys instanceof KeyTree tree && !tree.isInMemory(key)) {
-      return false;
+    if (keys instanceof KeyTree tree) {
+      return tree.isInMemory(key, this::needsNoFile);
     }
-    Version living = keys.living(key);
-    return living == null || log.get().isInMemory(living.revision(), living.sub());
+    Version newest = keys.get(key);
+    return newest == null || needsNoFile(newest);
+  }
+
+  private boolean needsNoFile(Version newest) {
+    return newest.isDeletion() || log.get().isInMemory(newest.revision(), newest.sub());
   }
 
   @Override

@@ -485,8 +485,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     if (!batch.isEmpty()) {
       RecordedBatch recorded = new RecordedBatch(port.activity(), address, batch);
       executing = recorded;
-      executingBytes = 0;
-      batch.forEach(request -> executingBytes += request.memory());
+      executingBytes = memoryOf(batch);
       abandoned = new AbandonedRequest(memory);
       isReading = batch.getFirst().request() instanceof Request.Local;
       isEnding = batch.getFirst().request() instanceof Request.CloseSession;
@@ -502,6 +501,14 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
       isClosing = true;
       closeAfterAnswers();
     }
+  }
+
+  private static long memoryOf(List<Received> batch) {
+    long bytes = 0;
+    for (Received request : batch) {
+      bytes += request.memory();
+    }
+    return bytes;
   }
 
   private void onEventLoop(Runnable task) {
@@ -539,7 +546,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     }
     List<Received> answered = batch.subList(0, answers.size());
     waiting.putBack(batch.subList(answered.size(), batch.size()));
-    answered.forEach(request -> memory.add(-request.memory()));
+    memory.add(-memoryOf(answered));
 
     int[] sizes = outbox.answer(answers);
     long now = port.scheduler().nanoTime();

@@ -44,12 +44,19 @@ final class RecordedBatch {
   private final RequestActivity activity;
   private final String address;
   private final List<Received> batch;
+  private final FinishedRequest.Kind kind;
   private final RequestTimer timer = new RequestTimer();
 
+  /// @param batch only writes, or only other requests
   RecordedBatch(RequestActivity activity, String address, List<Received> batch) {
     this.activity = activity;
     this.address = address;
     this.batch = batch;
+    this.kind =
+        switch (batch.getFirst().request()) {
+          case Request.Write _, Request.CloseSession _ -> FinishedRequest.Kind.WRITE;
+          case Request.Local _, Request.Sync _, Request.Unknown _ -> FinishedRequest.Kind.READ;
+        };
   }
 
   /// What the requests do to their keyspace. The end of a session never waits.
@@ -97,8 +104,7 @@ final class RecordedBatch {
     long now = activity.now();
     for (int i = 0; i < answers.size(); i++) {
       TreeError error = answers.get(i).error();
-      var request =
-          new Finished(batch.get(i), address, sizes[i], error.name(), !EXPECTED.contains(error));
+      var request = finished(batch.get(i), sizes[i], error.name(), !EXPECTED.contains(error));
       activity.record(keyspace, request, timer, portNanos - batch.get(i).time(), now);
     }
   }
@@ -108,27 +114,25 @@ final class RecordedBatch {
     KeyspaceTraffic keyspace = activity.keyspace(KeyspaceEntry.OF_TREES);
     long now = activity.now();
     for (Received each : batch) {
-      var request = new Finished(each, address, 0, "CONNECTION_LOSS", true);
+      var request = finished(each, 0, "CONNECTION_LOSS", true);
       activity.record(keyspace, request, timer, portNanos - each.time(), now);
     }
   }
 
+  private Finished finished(Received request, long sentBytes, String status, boolean hasFailed) {
+    String method = request.operation().map(METHODS::get).orElse("ZooKeeper/unknown");
+    return new Finished(request, method, kind, address, sentBytes, status, hasFailed);
+  }
+
   private record Finished(
-      Received received, String address, long sentBytes, String status, boolean hasFailed)
+      Received received,
+      String method,
+      FinishedRequest.Kind kind,
+      String address,
+      long sentBytes,
+      String status,
+      boolean hasFailed)
       implements FinishedRequest {
-    @Override
-    public String method() {
-      return received.operation().map(METHODS::get).orElse("ZooKeeper/unknown");
-    }
-
-    @Override
-    public FinishedRequest.Kind kind() {
-      return switch (received.request()) {
-        case Request.Write _, Request.CloseSession _ -> FinishedRequest.Kind.WRITE;
-        case Request.Local _, Request.Sync _, Request.Unknown _ -> FinishedRequest.Kind.READ;
-      };
-    }
-
     @Override
     public long receivedBytes() {
       return received.bytes();
