@@ -95,6 +95,8 @@ class OldTenantBackupTest {
     }
     assertThat(server.ask(1, "keyspace restore blue @old.db --replace"))
         .contains("may lack keys", "--allow-doubtful");
+    assertThat(server.ask(0, "keyspace restore blue @old.db --replace --dry-run"))
+        .contains("may lack keys", "The restore needs --allow-doubtful");
     assertThat(server.keys("blue")).isEqualTo(keys);
     assertThat(
             List.of(

@@ -320,12 +320,15 @@ public final class RestoreCommand extends ClusterCommand {
 
   /// A warning would come too late for the data that `--replace` deletes.
   private void warnOfDoubt(String doubt) {
-    if (replaces && !allowsDoubtful) {
+    if (!replaces || allowsDoubtful) {
+      warnOnce(doubt);
+    } else if (confirmation.isDryRun()) {
+      warnOnce(doubt + ". The restore needs --allow-doubtful");
+    } else {
       throw new CommandFailedException(
           doubt
-              + ". Nothing was changed: look at it under another name with --from, or add --allow-doubtful");
+              + ". Nothing was changed: look at it with --dry-run, or under another name with --from, or add --allow-doubtful");
     }
-    warnOnce(doubt);
   }
 
   private KeyspaceUpload.Result send(KeyspaceUpload upload, Path file) throws IOException {
