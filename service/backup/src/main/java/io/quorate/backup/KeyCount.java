@@ -5,7 +5,8 @@ import io.quorate.kv.KeyValue;
 /// Counts the keys at the end of a history, in constant memory.
 ///
 /// A complete compaction leaves at most one change of each key up to its revision. After that
-/// revision, a key begins with version 1 and ends with a deletion.
+/// revision, a key begins with version 1 and ends with a deletion. So the count is too low if the
+/// history lacks the beginning of a key that it changes later.
 public final class KeyCount {
   private final long compactRevision;
   private long keys;

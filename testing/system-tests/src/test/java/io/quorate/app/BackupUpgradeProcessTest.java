@@ -71,6 +71,7 @@ class BackupUpgradeProcessTest {
       assertThat(run(old, "keyspace restore two archive --at latest --from blue" + at))
           .contains("Keys: 100,");
       await("archive list archive", "two");
+      await("status" + at, "upgrade the archiver");
     }
   }
 

@@ -175,8 +175,8 @@ public record Finding(
     UNCHECKED(
         Severity.UNKNOWN,
         "NOT CHECKED",
-        "A part of the cluster could not be checked: a member runs an earlier release, or the member that answers may be cut off.",
-        "upgrade the member, or ask another member, too"),
+        "A part of the cluster could not be checked: a member or an archiver runs an earlier release, or the member that answers may be cut off.",
+        "upgrade the member or the archiver, or ask another member, too"),
     RECOVERING(
         Severity.NOTICE,
         "RECOVERING",

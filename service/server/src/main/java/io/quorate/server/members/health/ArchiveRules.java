@@ -1,5 +1,6 @@
 package io.quorate.server.members.health;
 
+import io.quorate.api.archive.ArchiveCoverage;
 import io.quorate.bytes.ControlCharacters;
 import io.quorate.bytes.DurationText;
 import io.quorate.server.cluster.ArchiveList;
@@ -19,11 +20,30 @@ record ArchiveRules(ClusterView view) {
   private static final String SEE_LOG = "see the log of 'quorate archive run'";
 
   List<Finding> findings() {
-    return view.archives().entries().stream().flatMap(this::findings).toList();
+    return view.archives().entries().stream()
+        .flatMap(archive -> Stream.concat(behind(archive), unchecked(archive)))
+        .toList();
   }
 
-  private Stream<Finding> findings(ArchiveList.Entry archive) {
-    String subject = "the archive " + ControlCharacters.escape(archive.location());
+  /// An archiver reports its terms from the release on that compares its copies with their source.
+  private static Stream<Finding> unchecked(ArchiveList.Entry archive) {
+    ArchiveCoverage coverage = archive.decodedCoverage();
+    if (coverage.hasTerms() || coverage.getSpansCount() == 0) {
+      return Stream.empty();
+    }
+    return Stream.of(
+        new Finding(
+            Kind.UNCHECKED,
+            Finding.Subject.CLUSTER,
+            "",
+            Finding.NO_GROUP,
+            subject(archive)
+                + " has its last point from release 0.6, whose copies may lack keys above revision 2^31",
+            "upgrade the archiver"));
+  }
+
+  private Stream<Finding> behind(ArchiveList.Entry archive) {
+    String subject = subject(archive);
     Duration age = archive.ageAt(view.now());
     String problem = ControlCharacters.escape(archive.decodedCoverage().getProblem());
     if (age.compareTo(archive.ageMax()) > 0) {
@@ -55,6 +75,10 @@ record ArchiveRules(ClusterView view) {
                 group,
                 "%s is missing in the recent restore points".formatted(group.name()),
                 "%s for %s".formatted(SEE_LOG, subject)));
+  }
+
+  private static String subject(ArchiveList.Entry archive) {
+    return "the archive " + ControlCharacters.escape(archive.location());
   }
 
   private static Finding ofCluster(String sentence, String nextStep) {

@@ -183,16 +183,32 @@ class DiagnosisTest {
 
   @Test
   void nobody_is_told_to_forget_an_archive_that_gets_points() {
-    ArchiveCoverage coverage =
+    reportPoint(
         ArchiveCoverage.newBuilder()
-            .setProblem("bases may lack keys")
-            .addSpans(ArchiveCoverage.Span.newBuilder().setKeyspace("shop"))
-            .build();
-    var entry =
-        new ArchiveList.Entry(
-            "s3://b", NOW, Duration.ofMinutes(1), List.of(), Bytes.wrap(coverage.toByteArray()));
-    archives = new ArchiveList(new TreeMap<>(Map.of(entry.location(), entry)), List.of());
+            .setTerms(ArchiveCoverage.Terms.getDefaultInstance())
+            .setProblem("bases may lack keys"));
     assertThat(findings()).singleElement().asString().contains("lack").doesNotContain("forget");
+  }
+
+  @Test
+  void an_archive_is_not_checked_until_an_archiver_of_this_release_reports_a_point() {
+    reportPoint(ArchiveCoverage.newBuilder());
+    assertThat(findings())
+        .singleElement()
+        .asString()
+        .startsWith("UNCHECKED")
+        .contains("s3://b", "may lack keys", "upgrade the archiver");
+    assertThat(obstaclesToStopN3()).isEmpty();
+
+    reportPoint(ArchiveCoverage.newBuilder().setTerms(ArchiveCoverage.Terms.getDefaultInstance()));
+    assertThat(findings()).isEmpty();
+  }
+
+  private void reportPoint(ArchiveCoverage.Builder coverage) {
+    coverage.addSpansBuilder().setKeyspace("shop");
+    Bytes encoded = Bytes.wrap(coverage.build().toByteArray());
+    var entry = new ArchiveList.Entry("s3://b", NOW, Duration.ofMinutes(1), List.of(), encoded);
+    archives = new ArchiveList(new TreeMap<>(Map.of(entry.location(), entry)), List.of());
   }
 
   @Test
