@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param archives those that have the keyspace
 /// @param sentences the same for people, one line each
-public record KeptData(List<Kept> archives, List<String> sentences) {
+/// @param doubts those sentences which say why a restore may fail or lack keys
+public record KeptData(List<Kept> archives, List<String> sentences, List<String> doubts) {
   /// @param lastRestorable the time of the last point so far. The command takes a later one, if the
   ///   archiver stores it before the drop
   /// @param keptUntil the command works at least until then. Null for an archiver of release 0.6
@@ -62,6 +64,7 @@ public record KeptData(List<Kept> archives, List<String> sentences) {
       ListArchivesResponse all, String keyspace, TenantIdentity tenant, List<String> connection) {
     List<Kept> archives = new ArrayList<>();
     List<String> sentences = new ArrayList<>();
+    List<String> doubts = new ArrayList<>();
     long now = all.getTimeMillis();
     for (ArchiveStatus archive : all.getArchivesList()) {
       OptionalLong last =
@@ -79,9 +82,9 @@ public record KeptData(List<Kept> archives, List<String> sentences) {
                 : "--last-of %016x".formatted(tenant.getId());
         archives.add(
             kept(archive, command(archive, keyspace, choice, connection), last.getAsLong(), now));
-        sentences.addAll(
-            describe(
-                archives.getLast(), keyspace, precedesTenant, archive.getCoverage().getProblem()));
+        Optional<String> doubt = doubt(archive);
+        doubt.ifPresent(doubts::add);
+        sentences.addAll(describe(archives.getLast(), keyspace, precedesTenant, doubt));
       }
     }
     if (archives.isEmpty()) {
@@ -89,8 +92,25 @@ public record KeptData(List<Kept> archives, List<String> sentences) {
           "No archive has reported keyspace %s, so only a backup can bring its data back."
               .formatted(keyspace));
     }
-    return new KeptData(
-        List.copyOf(archives), sentences.stream().map(ControlCharacters::escape).toList());
+    return new KeptData(List.copyOf(archives), escape(sentences), escape(doubts));
+  }
+
+  private static List<String> escape(List<String> lines) {
+    return lines.stream().map(ControlCharacters::escape).toList();
+  }
+
+  private static Optional<String> doubt(ArchiveStatus archive) {
+    ArchiveCoverage coverage = archive.getCoverage();
+    if (!coverage.getProblem().isEmpty()) {
+      return Optional.of(
+          "The archiver of %s reports a problem: %s."
+              .formatted(archive.getLocation(), coverage.getProblem()));
+    }
+    return coverage.hasTerms()
+        ? Optional.empty()
+        : Optional.of(
+            "Above revision 2^31, the copy in %s may lack keys, because release 0.6 has made it. At such a revision, upgrade the archiver first."
+                .formatted(archive.getLocation()));
   }
 
   private static Kept kept(ArchiveStatus archive, String command, long last, long now) {
@@ -117,7 +137,7 @@ public record KeptData(List<Kept> archives, List<String> sentences) {
   }
 
   private static List<String> describe(
-      Kept kept, String keyspace, boolean precedesTenant, String problem) {
+      Kept kept, String keyspace, boolean precedesTenant, Optional<String> doubt) {
     List<String> lines = new ArrayList<>();
     lines.add(
         "Archive %s has keyspace %s as of %s; later writes may be lost."
@@ -125,9 +145,7 @@ public record KeptData(List<Kept> archives, List<String> sentences) {
     if (precedesTenant) {
       lines.add("That is before this tenant was added, so the data may be those of a former one.");
     }
-    if (!problem.isEmpty()) {
-      lines.add("Its archiver reports a problem: %s.".formatted(problem));
-    }
+    doubt.ifPresent(lines::add);
     lines.add(
         kept.keptUntil == null
             ? "It keeps the data for its retention. An archiver of release 0.6 reports neither that nor the --key-file for the restore."

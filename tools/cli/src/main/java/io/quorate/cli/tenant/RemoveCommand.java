@@ -96,9 +96,7 @@ final class RemoveCommand extends ClusterCommand {
     if (archivesFirst) {
       effects.add("Before that, it suspends the tenant, and waits for a restore point.");
     }
-    if (!archivesFirst || confirmation.isDryRun()) {
-      effects.addAll(kept.sentences());
-    }
+    effects.addAll(!archivesFirst || confirmation.isDryRun() ? kept.sentences() : kept.doubts());
     if (!confirmation.confirm(() -> effects)) {
       return;
     }

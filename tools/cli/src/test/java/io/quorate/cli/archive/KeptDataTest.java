@@ -41,6 +41,16 @@ class KeptDataTest {
   }
 
   @Test
+  void no_undo_from_an_archiver_of_release_0_6_is_promised_without_a_warning() {
+    KeptData kept = ofTenantSince(1);
+    assertThat(kept.doubts()).singleElement().asString().contains("may lack keys");
+    assertThat(kept.sentences()).containsAll(kept.doubts());
+
+    coverage.getTermsBuilder().setRetentionMillis(3_600_000);
+    assertThat(ofTenantSince(1).doubts()).isEmpty();
+  }
+
+  @Test
   void what_is_not_known_is_said() {
     coverage.setProblem("the store is full");
 
