@@ -71,7 +71,8 @@ class BackupUpgradeProcessTest {
       assertThat(run(old, "keyspace restore two archive --at latest --from blue" + at))
           .contains("Keys: 100,");
       await("archive list archive", "two");
-      await("status" + at, "upgrade the archiver");
+      assertThat(await("status" + at, "upgrade the archiver")).contains("Problems found");
+      assertThat(run(THIS_BUILD, "keyspace drop blue --dry-run" + at)).contains("may lack keys");
     }
   }
 

@@ -78,6 +78,11 @@ public record UsedRevisions(ChunkedMap<String, Bounds> byName, long otherNames) 
     return ofExisting(keyspace).ceiling - MARGIN;
   }
 
+  /// An existing keyspace is below this revision, unless a report is due.
+  public long expectedMaxOf(String keyspace) {
+    return sum(knownOf(keyspace), REPORT_INTERVAL);
+  }
+
   /// Whether a replica of an existing keyspace has to report this revision.
   public boolean needsReport(String keyspace, long revision) {
     return sum(revision, MARGIN) - ofExisting(keyspace).ceiling >= REPORT_INTERVAL;

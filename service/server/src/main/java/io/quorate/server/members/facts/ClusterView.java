@@ -4,6 +4,7 @@ import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.AlarmList;
 import io.quorate.server.cluster.ArchiveList;
 import io.quorate.server.cluster.PlacementSettings;
+import io.quorate.server.cluster.UsedRevisions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ public record ClusterView(
     List<GroupView> groups,
     AlarmList alarms,
     ArchiveList archives,
+    UsedRevisions revisions,
     PlacementSettings settings,
     int ownVoters) {
   /// The view after a change of each member's facts.
@@ -41,6 +43,7 @@ public record ClusterView(
         groups.stream().map(group -> group.withFacts(byId)).toList(),
         alarms,
         archives,
+        revisions,
         settings,
         ownVoters);
   }

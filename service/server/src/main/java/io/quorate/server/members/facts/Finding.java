@@ -170,13 +170,13 @@ public record Finding(
     ARCHIVE_BEHIND(
         Severity.WARNING,
         "NOT ARCHIVED",
-        "An archive gets no restore points, its recent points lack a keyspace, or its archiver reports a failure.",
+        "An archive gets no restore points, its recent points lack a keyspace or may lack keys, or its archiver reports a failure.",
         "see the log of 'quorate archive run', or run 'quorate archive forget' if the archive is retired"),
     UNCHECKED(
         Severity.UNKNOWN,
         "NOT CHECKED",
-        "A part of the cluster could not be checked: a member or an archiver runs an earlier release, or the member that answers may be cut off.",
-        "upgrade the member or the archiver, or ask another member, too"),
+        "A part of the cluster could not be checked: a member runs an earlier release, or the member that answers may be cut off.",
+        "upgrade the member, or ask another member, too"),
     RECOVERING(
         Severity.NOTICE,
         "RECOVERING",

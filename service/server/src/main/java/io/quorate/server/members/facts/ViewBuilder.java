@@ -65,6 +65,7 @@ final class ViewBuilder {
         },
         state.alarms(),
         state.archives(),
+        state.usedRevisions(),
         settings,
         ownVoters);
   }

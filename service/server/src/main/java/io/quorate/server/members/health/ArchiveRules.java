@@ -3,10 +3,12 @@ package io.quorate.server.members.health;
 import io.quorate.api.archive.ArchiveCoverage;
 import io.quorate.bytes.ControlCharacters;
 import io.quorate.bytes.DurationText;
+import io.quorate.kv.KeyDigest;
 import io.quorate.server.cluster.ArchiveList;
 import io.quorate.server.members.facts.ClusterView;
 import io.quorate.server.members.facts.Finding;
 import io.quorate.server.members.facts.Finding.Kind;
+import io.quorate.server.members.facts.GroupView;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -17,33 +19,16 @@ import java.util.stream.Stream;
 record ArchiveRules(ClusterView view) {
   private static final String CHECK_ARCHIVER =
       "check 'quorate archive run', or run 'quorate archive forget' if the archive is retired";
+  private static final String UPGRADE_ARCHIVER =
+      "upgrade the archiver, or run 'quorate archive forget' if the archive is retired";
   private static final String SEE_LOG = "see the log of 'quorate archive run'";
 
   List<Finding> findings() {
-    return view.archives().entries().stream()
-        .flatMap(archive -> Stream.concat(behind(archive), unchecked(archive)))
-        .toList();
+    return view.archives().entries().stream().flatMap(this::findings).toList();
   }
 
-  /// An archiver reports its terms from the release on that compares its copies with their source.
-  private static Stream<Finding> unchecked(ArchiveList.Entry archive) {
-    ArchiveCoverage coverage = archive.decodedCoverage();
-    if (coverage.hasTerms() || coverage.getSpansCount() == 0) {
-      return Stream.empty();
-    }
-    return Stream.of(
-        new Finding(
-            Kind.UNCHECKED,
-            Finding.Subject.CLUSTER,
-            "",
-            Finding.NO_GROUP,
-            subject(archive)
-                + " has its last point from release 0.6, whose copies may lack keys above revision 2^31",
-            "upgrade the archiver"));
-  }
-
-  private Stream<Finding> behind(ArchiveList.Entry archive) {
-    String subject = subject(archive);
+  private Stream<Finding> findings(ArchiveList.Entry archive) {
+    String subject = "the archive " + ControlCharacters.escape(archive.location());
     Duration age = archive.ageAt(view.now());
     String problem = ControlCharacters.escape(archive.decodedCoverage().getProblem());
     if (age.compareTo(archive.ageMax()) > 0) {
@@ -62,6 +47,17 @@ record ArchiveRules(ClusterView view) {
       return Stream.of(
           ofCluster(subject + " fails: " + problem, hasPoints ? SEE_LOG : CHECK_ARCHIVER));
     }
+    List<GroupView> doubtful = doubtful(archive.decodedCoverage());
+    if (!doubtful.isEmpty()) {
+      return Stream.of(
+          ofCluster(
+              "%s has its last point from release 0.6, which above revision 2^31 may lack keys of %s%s"
+                  .formatted(
+                      subject,
+                      doubtful.getFirst().name(),
+                      doubtful.size() == 1 ? "" : " and %d more".formatted(doubtful.size() - 1)),
+              UPGRADE_ARCHIVER));
+    }
     if (archive.behind().contains(ArchiveList.ALL_KEYSPACES)) {
       return Stream.of(
           ofCluster(subject + " has no recent point with all keyspaces and transactions", SEE_LOG));
@@ -77,8 +73,17 @@ record ArchiveRules(ClusterView view) {
                 "%s for %s".formatted(SEE_LOG, subject)));
   }
 
-  private static String subject(ArchiveList.Entry archive) {
-    return "the archive " + ControlCharacters.escape(archive.location());
+  /// An archiver of release 0.6 reports no terms. Later ones report doubtful copies themselves.
+  private List<GroupView> doubtful(ArchiveCoverage coverage) {
+    return coverage.hasTerms() || coverage.getSpansCount() == 0
+        ? List.of()
+        : view.groups().stream()
+            .filter(group -> group.keyspace().filter(this::needsDigest).isPresent())
+            .toList();
+  }
+
+  private boolean needsDigest(String keyspace) {
+    return KeyDigest.isNeededAt(view.revisions().expectedMaxOf(keyspace));
   }
 
   private static Finding ofCluster(String sentence, String nextStep) {

@@ -9,6 +9,7 @@ import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.PlacementSettings;
 import io.quorate.server.cluster.Quota;
+import io.quorate.server.cluster.UsedRevisions;
 import io.quorate.server.members.facts.MemberFacts.Contact;
 import java.time.Duration;
 import java.time.Instant;
@@ -137,6 +138,7 @@ public final class TestViews {
         groups,
         new AlarmList(new TreeSet<>()),
         ArchiveList.EMPTY,
+        UsedRevisions.NONE,
         settings,
         ownVoters);
   }

@@ -13,6 +13,7 @@ import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.PlacementSettings;
 import io.quorate.server.cluster.Quota;
+import io.quorate.server.cluster.UsedRevisions;
 import io.quorate.server.members.facts.ClusterView;
 import io.quorate.server.members.facts.Finding;
 import io.quorate.server.members.facts.Finding.Kind;
@@ -61,6 +62,7 @@ class DiagnosisTest {
   private final SortedSet<AlarmList.Alarm> alarms = new TreeSet<>();
   private Replica shopAtN2 = replica(SHOP, true, Duration.ZERO, Duration.ZERO, List.of(), 0);
   private ArchiveList archives = ArchiveList.EMPTY;
+  private UsedRevisions revisions = UsedRevisions.NONE;
   private boolean isShopHeld;
   private NodeId draining;
   private Optional<NodeId> leaderOfShop = Optional.of(N1);
@@ -137,7 +139,15 @@ class DiagnosisTest {
       groups = Stream.concat(groups.stream(), Stream.of(group(2, Optional.empty()))).toList();
     }
     return new ClusterView(
-        N1, NOW, members(), groups, new AlarmList(alarms), archives, PlacementSettings.DEFAULT, 0);
+        N1,
+        NOW,
+        members(),
+        groups,
+        new AlarmList(alarms),
+        archives,
+        revisions,
+        PlacementSettings.DEFAULT,
+        0);
   }
 
   private static List<String> lines(List<Finding> findings) {
@@ -191,13 +201,17 @@ class DiagnosisTest {
   }
 
   @Test
-  void an_archive_is_not_checked_until_an_archiver_of_this_release_reports_a_point() {
+  void points_of_release_0_6_are_a_problem_if_a_keyspace_may_be_above_revision_2_to_the_31() {
     reportPoint(ArchiveCoverage.newBuilder());
-    assertThat(findings())
-        .singleElement()
-        .asString()
-        .startsWith("UNCHECKED")
-        .contains("s3://b", "may lack keys", "upgrade the archiver");
+    revisions = UsedRevisions.NONE.reached("shop", 2_000_000_000L).reached("dropped", 1L << 32);
+    assertThat(findings()).isEmpty();
+
+    revisions = revisions.reached("shop", 2_100_000_000L); // the next report comes above 2^31
+    assertThat(Diagnosis.of(view())).singleElement().matches(Finding::isProblem);
+    assertThat(findings().getFirst())
+        .contains("s3://b", "may lack keys of keyspace shop;", "upgrade the archiver", "forget");
+    revisions = revisions.reached("other", 1L << 32);
+    assertThat(findings()).singleElement().asString().contains("keyspace shop and 1 more");
     assertThat(obstaclesToStopN3()).isEmpty();
 
     reportPoint(ArchiveCoverage.newBuilder().setTerms(ArchiveCoverage.Terms.getDefaultInstance()));
