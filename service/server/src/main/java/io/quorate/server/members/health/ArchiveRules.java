@@ -30,7 +30,8 @@ record ArchiveRules(ClusterView view) {
   private Stream<Finding> findings(ArchiveList.Entry archive) {
     String subject = "the archive " + ControlCharacters.escape(archive.location());
     Duration age = archive.ageAt(view.now());
-    String problem = ControlCharacters.escape(archive.decodedCoverage().getProblem());
+    ArchiveCoverage coverage = archive.decodedCoverage();
+    String problem = ControlCharacters.escape(coverage.getProblem());
     if (age.compareTo(archive.ageMax()) > 0) {
       return Stream.of(
           ofCluster(
@@ -43,11 +44,11 @@ record ArchiveRules(ClusterView view) {
     }
     if (!problem.isEmpty()) {
       // An archive with a recent point is not retired.
-      boolean hasPoints = archive.decodedCoverage().getSpansCount() > 0;
+      boolean hasPoints = coverage.getSpansCount() > 0;
       return Stream.of(
           ofCluster(subject + " fails: " + problem, hasPoints ? SEE_LOG : CHECK_ARCHIVER));
     }
-    List<GroupView> doubtful = doubtful(archive.decodedCoverage());
+    List<GroupView> doubtful = doubtful(coverage);
     if (!doubtful.isEmpty()) {
       return Stream.of(
           ofCluster(
