@@ -4,6 +4,8 @@ import static io.quorate.app.ArchivedServer.ARCHIVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.api.archive.ArchiveStatus;
+import io.quorate.api.archive.ArchivesGrpc;
 import io.quorate.api.keyspace.BeginRestoreRequest;
 import io.quorate.api.keyspace.KeyspaceInfo;
 import io.quorate.api.keyspace.RestorePlan;
@@ -249,6 +251,20 @@ class TenantRestoreTest {
 
     assertThat(server.run(0, undo.substring("quorate ".length()))).contains("tenant resume red");
     assertThat(server.keys("red")).isEqualTo("payroll first salary 1");
+  }
+
+  @Test
+  void a_removal_doubts_a_copy_of_release_0_6_before_it_changes_anything() {
+    identify("red", 0xa);
+    ArchiveStatus.Builder withoutTerms =
+        ArchiveStatus.newBuilder().setLocation("/old").setAgeMaxMillis(60_000).setArchiveId(1);
+    withoutTerms.getCoverageBuilder().addSpansBuilder().setKeyspace("red");
+    try (EtcdClient client = server.client()) {
+      var _ = client.call(ArchivesGrpc.getReportMethod(), withoutTerms.build());
+    }
+
+    assertThat(server.ask(1, "tenant remove red --wait 100ms"))
+        .containsSubsequence("may lack keys", "Suspended tenant red", "Resumed tenant red");
   }
 
   /// The command line allows no retention below a minute.
