@@ -107,9 +107,11 @@ final class KeyFile implements NodeFile {
     }
   }
 
+  /// Also if the file is retired: the present keys may refer to it until the next snapshot, and
+  /// without commands there is none.
   @Override
   public boolean hasRoom(boolean isScan) {
-    return !isRetired && owner.cache().hasRoom(isScan);
+    return owner.cache().hasRoom(isScan);
   }
 
   @Override

@@ -68,6 +68,9 @@ final class KeyFiles {
   /// fails.
   private volatile boolean isRequested;
 
+  /// Whether the space of a retired file was asked for since the last write began.
+  private volatile boolean hasReclaimed;
+
   private final AtomicLong expiredViews = new AtomicLong();
   private final AtomicBoolean isWriting = new AtomicBoolean();
   private volatile boolean hasFailed;
@@ -118,14 +121,15 @@ final class KeyFiles {
 
   // ---- when to write, on the node's thread
 
-  /// Whether the keys should be written: many have changed, or the files are to be cleaned.
+  /// Whether the keys should be written: many have changed, changed ones may keep a reclaimed file
+  /// open, or the files are to be cleaned.
   boolean isDue(KeyTree tree) {
     Saved present = saved;
-    return tree.unwrittenMemory() > options.changedKeyBytes()
+    return tree.unwrittenMemory() > (hasReclaimed ? 0 : options.changedKeyBytes())
         || (present != null && (isToClean(present.files, present) || hasShrunk(tree, present)));
   }
 
-  /// Cached pages would keep deleted files open.
+  /// The cached pages of old views would keep later files open, to which their children have moved.
   void evictRetired() {
     if (hasRetired) {
       hasRetired = false;
@@ -189,6 +193,7 @@ final class KeyFiles {
   /// @throws io.quorate.wal.DiskFullException if there is no room
   Saved write(Checkpoint checkpoint, long revision, Kind kind) throws IOException {
     InvariantViolation.unless(!isWriting.getAndSet(true), "two writers have the files of the keys");
+    hasReclaimed = false;
     long firstFile = firstFileToKeep();
     Writer writer = new Writer(firstFile, kind);
     boolean isWritten = false;
@@ -257,7 +262,7 @@ final class KeyFiles {
     while (files.getFirst().file() != oldest) {
       Durable retired = files.removeFirst();
       retired.file().retire();
-      retired.parts().forEach(part -> part.file().onReclaim(() -> expireViewsBefore(view)));
+      retired.parts().forEach(part -> part.file().onReclaim(() -> reclaim(view)));
       retired.parts().forEach(part -> release(part.file()));
       hasRetired = true;
     }
@@ -265,9 +270,14 @@ final class KeyFiles {
   }
 
   /// A retired file must not be closed. A page that a command has copied during the snapshot may
-  /// refer to it until a later one, so commands may still read it. Its other readers end instead.
-  private void expireViewsBefore(long view) {
-    if (!isClosed && expiredViews.getAndAccumulate(view, Math::max) == 0) {
+  /// refer to it until a later one, so commands may still read it. Its other readers end instead,
+  /// and that snapshot becomes due.
+  private void reclaim(long view) {
+    if (isClosed) {
+      return;
+    }
+    hasReclaimed = true;
+    if (expiredViews.getAndAccumulate(view, Math::max) == 0) {
       stateFiles.requestMaintenance();
     }
   }
@@ -353,6 +363,7 @@ final class KeyFiles {
 
   /// Writes all keys for a member of a release that does not know these files.
   KeyCopy writeCopy(Checkpoint checkpoint, long revision) throws IOException {
+    hasReclaimed = false;
     try {
       StateFile file = create(new ArrayList<>());
       replaceFormerCopy(file);

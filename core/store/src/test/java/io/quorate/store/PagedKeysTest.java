@@ -453,6 +453,48 @@ class PagedKeysTest {
   }
 
   @Test
+  void keys_that_are_left_in_a_deleted_file_are_cached() throws IOException {
+    var _ = leaveKeysInDeletedFiles();
+
+    assertThat(state.store().keys().get(key(1500))).isNotNull();
+    settle();
+    reads = 0;
+    assertThat(state.store().keys().get(key(1500))).isNotNull();
+    assertThat(reads).isZero();
+  }
+
+  @Test
+  void an_idle_store_lets_go_of_deleted_files_that_are_reclaimed() throws IOException {
+    List<WeakReference<StateFile>> deleted = leaveKeysInDeletedFiles();
+    files.reclaimReleased();
+    settle();
+
+    files.created.clear();
+    files.released.clear();
+    System.gc();
+    assertThat(deleted).isNotEmpty().allMatch(file -> file.refersTo(null));
+    assertSameKeys();
+  }
+
+  /// A command copies the root while a snapshot moves all pages. The snapshot has read the root for
+  /// itself, so the children of the copy do not learn their new places.
+  private List<WeakReference<StateFile>> leaveKeysInDeletedFiles() throws IOException {
+    fill(3000);
+    restart();
+    settle();
+    List<WeakReference<StateFile>> before =
+        keyFiles().stream().map(part -> new WeakReference<>(part.file())).toList();
+    state.log().keyFiles().purge();
+    StateMachine.View moving = state.view();
+    apply(new Command.Put(key(0), Bytes.EMPTY));
+    state.log().keyFiles().cache().evictIf(_ -> true);
+    var _ = moving.files();
+    settle();
+    assertThat(before).allMatch(file -> files.released.contains(file.get()));
+    return before;
+  }
+
+  @Test
   void a_compaction_waits_for_the_snapshot_that_frees_its_memory() throws IOException {
     fill(20_000);
     for (int i = 0; i < 20_000; i += 10) {
