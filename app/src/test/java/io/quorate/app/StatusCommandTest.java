@@ -113,7 +113,12 @@ class StatusCommandTest {
       assertThat(status(endpoint, "--json")).isZero();
       assertThat(revision()).isEqualTo(LoneServer.revisionAfter(0));
       assertThat(status(endpoint, "--keyspace", "stock")).isOne();
-      assertThat(out.toString()).contains("NOT_FOUND: quorate: keyspace 'stock' does not exist");
+      assertThat(out.toString())
+          .startsWith("Problems found")
+          .contains("NOT_FOUND: quorate: keyspace 'stock' does not exist");
+
+      assertThat(status(endpoint + ",127.0.0.1:" + NOBODY)).isOne();
+      assertThat(out.toString()).startsWith("Problems found");
     }
   }
 

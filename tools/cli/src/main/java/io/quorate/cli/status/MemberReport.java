@@ -203,6 +203,13 @@ record MemberReport(
     return Verdict.mostTelling(reports.stream().map(MemberReport::health).filter(Objects::nonNull));
   }
 
+  /// Decides both the first line of the text and the exit code.
+  static boolean areHealthy(List<MemberReport> reports) {
+    return reports.stream().allMatch(report -> report.problem() == null)
+        && !Timelines.differ(reports)
+        && verdictOf(reports).filter(Verdict::ok).isPresent();
+  }
+
   private static @Nullable PlacementGrid askPlacement(EtcdClient client) {
     try {
       return client

@@ -2,7 +2,6 @@ package io.quorate.cli.status;
 
 import io.quorate.cli.ClusterCommand;
 import io.quorate.cli.Concurrently;
-import io.quorate.cli.health.Verdict;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
@@ -76,12 +75,7 @@ public final class StatusCommand extends ClusterCommand {
   public Integer call() {
     List<MemberReport> reports = Versions.completed(Concurrently.map(parsedEndpoints(), this::ask));
     show(reports, (all, out) -> StatusText.print(all, listsAll, out));
-    boolean haveAllAnswered = reports.stream().allMatch(report -> report.problem() == null);
-    return haveAllAnswered
-            && !Timelines.differ(reports)
-            && MemberReport.verdictOf(reports).filter(Verdict::ok).isPresent()
-        ? DONE
-        : FAILED;
+    return MemberReport.areHealthy(reports) ? DONE : FAILED;
   }
 
   private MemberReport ask(Endpoint endpoint) {

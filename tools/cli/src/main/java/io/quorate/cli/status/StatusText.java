@@ -55,7 +55,8 @@ final class StatusText {
   private StatusText() {}
 
   static void print(List<MemberReport> reports, boolean listsAll, PrintWriter out) {
-    MemberReport.verdictOf(reports).ifPresent(verdict -> print(verdict, listsAll, out));
+    MemberReport.verdictOf(reports)
+        .ifPresent(verdict -> print(verdict, MemberReport.areHealthy(reports), listsAll, out));
     for (MemberReport report : reports) {
       if (report.problem() != null) {
         out.println(
@@ -105,11 +106,11 @@ final class StatusText {
     }
   }
 
-  private static void print(Verdict verdict, boolean listsAll, PrintWriter out) {
+  private static void print(Verdict verdict, boolean isHealthy, boolean listsAll, PrintWriter out) {
     if (verdict.members() > 0) {
       out.printf(
           "%s: %s reaches %d of %d members%s.%n",
-          verdict.ok() ? "No problem found" : "Problems found",
+          isHealthy ? "No problem found" : "Problems found",
           verdict.observer(),
           verdict.answeringMembers(),
           verdict.members(),
