@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -72,6 +73,16 @@ class MovesUnderFaultsTest {
             new ScheduledFault(100_000, 0, new MemberFault.Move(List.of(5))),
             new ScheduledFault(9_000_000, 100_000, new DiskFault.Wipe(5)));
     SimulationResult run = Simulation.run(scenario(engine, 1).withFaults(faults));
+    assertThat(run.failure()).isEmpty();
+    assertThat(run.quorumLoss()).isEmpty();
+    assertThat(run.reached()).containsKey(Probe.REPLICA_RELEASED);
+  }
+
+  /// A move from node 2 to the nodes 1, 4 and 5 has made 1 and 5 the voters, and has not ended. All
+  /// other nodes have released their replicas when the disks of these two are to be damaged.
+  @Test
+  void the_voters_during_a_move_keep_their_quorum() {
+    SimulationResult run = Simulation.run(scenario(EngineName.MULTI_PAXOS, 666529745));
     assertThat(run.failure()).isEmpty();
     assertThat(run.quorumLoss()).isEmpty();
     assertThat(run.reached()).containsKey(Probe.REPLICA_RELEASED);

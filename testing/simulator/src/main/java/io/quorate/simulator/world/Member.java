@@ -268,6 +268,7 @@ public final class Member {
 
   void onRun(ReplicaStatus before, ReplicaStatus after) {
     trackApplied();
+    group.placements().onRun(after);
     if (!before.engine().role().equals(after.engine().role())
         || before.engine().epoch() != after.engine().epoch()) {
       machine.addTrace(

@@ -2,6 +2,7 @@ package io.quorate.simulator.world;
 
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,14 +16,26 @@ final class Placements {
   record Placement(
       Configuration voters, Set<NodeId> holders, boolean isMoving, long settledIndex) {}
 
+  /// A configuration that is committed at this index.
+  record Committed(Configuration members, long index) {}
+
   private final List<Placement> history = new ArrayList<>();
 
-  private Optional<Placement> lastSettled = Optional.empty();
+  private Optional<Committed> lastApplied = Optional.empty();
 
-  /// The placement with which the last move has ended, also after [#clear]. All other nodes may
-  /// have released their replicas.
-  Optional<Placement> lastSettled() {
-    return lastSettled;
+  /// The latest members that any replica has applied since the group began to move, also after
+  /// [#clear]. All other nodes may have released their replicas, even before the move has ended.
+  Optional<Committed> lastApplied() {
+    return lastApplied;
+  }
+
+  void onRun(ReplicaStatus status) {
+    long index = status.engine().configurationIndex();
+    if (!isEmpty()
+        && index <= status.appliedIndex()
+        && index > lastApplied.map(Committed::index).orElse(0L)) {
+      lastApplied = Optional.of(new Committed(status.engine().configuration(), index));
+    }
   }
 
   /// Whether the group has never moved. All nodes host it then.
@@ -59,7 +72,6 @@ final class Placements {
     if (current().isMoving && index >= current().settledIndex) {
       history.add(
           new Placement(current().voters, Set.copyOf(current().voters.members()), false, index));
-      lastSettled = Optional.of(current());
     }
   }
 

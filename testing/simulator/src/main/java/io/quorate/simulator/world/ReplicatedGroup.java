@@ -199,8 +199,8 @@ public final class ReplicatedGroup {
         : known.stream().allMatch(each -> canDecide(each, sound::contains));
   }
 
-  /// Whether these nodes are no quorum of the voters after the last move, and know no later ones.
-  /// Their own replicas do not show that: they may be empty, or have missed the move.
+  /// Whether these nodes are no quorum of the voters that a move has reached, and know no later
+  /// ones. Their own replicas do not show that: they may be empty, or have missed the move.
   private boolean hasMovedAwayFrom(Set<NodeId> sound) {
     long newestKnownIndex =
         members.stream()
@@ -210,9 +210,9 @@ public final class ReplicatedGroup {
             .max()
             .orElse(0);
     return placements
-        .lastSettled()
-        .filter(settled -> settled.settledIndex() > newestKnownIndex)
-        .filter(settled -> !canDecide(settled.voters(), sound::contains))
+        .lastApplied()
+        .filter(applied -> applied.index() > newestKnownIndex)
+        .filter(applied -> !canDecide(applied.members(), sound::contains))
         .isPresent();
   }
 
