@@ -88,6 +88,15 @@ class MovesUnderFaultsTest {
     assertThat(run.reached()).containsKey(Probe.REPLICA_RELEASED);
   }
 
+  /// Node 3 returns as a learner, and is cut off while the leader becomes quiescent. It installs a
+  /// snapshot in which it was a voter, but may not campaign.
+  @Test
+  void a_returned_replica_with_outdated_voters_wakes_the_quiescent_group() {
+    SimulationResult run = Simulation.run(scenario(EngineName.MULTI_PAXOS, 810259213));
+    assertThat(run.failure()).isEmpty();
+    assertThat(run.reached()).containsKey(Probe.REPLICA_RELEASED);
+  }
+
   static Scenario scenario(EngineName engine, long seed) {
     RandomGenerator random = new SplittableRandom(seed);
     List<FaultKind> kinds =

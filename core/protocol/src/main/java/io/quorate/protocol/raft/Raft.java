@@ -290,7 +290,8 @@ public final class Raft implements Engine {
     return lacksForgottenEntries() ? forgottenEnd : log.last();
   }
 
-  private boolean lacksForgottenEntries() {
+  @Override
+  public boolean lacksForgottenEntries() {
     return !log.last().isAtLeastAsUpToDateAs(forgottenEnd);
   }
 
