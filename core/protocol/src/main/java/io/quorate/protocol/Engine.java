@@ -45,12 +45,6 @@ public interface Engine {
     return Collections.emptySet();
   }
 
-  /// Whether this node has released a replica, and lacks entries that it had then. It sends no
-  /// pre-votes meanwhile, even if it is a voter in the configuration that it knows.
-  default boolean lacksForgottenEntries() {
-    return false;
-  }
-
   /// The silent members without which this node has become quiescent as the leader, in order.
   default List<NodeId> leftBehind() {
     return List.of();

@@ -88,8 +88,8 @@ class MovesUnderFaultsTest {
     assertThat(run.reached()).containsKey(Probe.REPLICA_RELEASED);
   }
 
-  /// Node 3 returns as a learner, and is cut off while the leader becomes quiescent. It installs a
-  /// snapshot in which it was a voter, but may not campaign.
+  /// Node 3 returns as a learner, and is cut off while the leader becomes quiescent. Its election
+  /// timer has stopped when it installs a snapshot in which it was a voter.
   @Test
   void a_returned_replica_with_outdated_voters_wakes_the_quiescent_group() {
     SimulationResult run = Simulation.run(scenario(EngineName.MULTI_PAXOS, 810259213));

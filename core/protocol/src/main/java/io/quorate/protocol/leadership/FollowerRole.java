@@ -16,6 +16,7 @@ import java.util.Set;
 /// | --- | --- |
 /// | a message from the leader | one to two election timeouts |
 /// | the connection to the leader is lost, or it knows no leader and a peer connects | one to three heartbeat intervals |
+/// | its time was over while it was not a member, and a snapshot makes it one | one to two election timeouts |
 /// | the leader becomes quiescent | for nothing: the runtime reports if the leader's node fails |
 ///
 /// When the time is over, [#electionTimedOut] says what the follower does.
@@ -31,6 +32,9 @@ public abstract class FollowerRole<M extends Message> extends NonLeaderRole<M> {
 
   /// The leader sends nothing until there is a request. The runtime watches the leader's node.
   private boolean quiescent;
+
+  /// The election timer has expired and was not armed again, because the node was not a member.
+  private boolean timerStopped;
 
   protected FollowerRole(NodeContext node, Optional<NodeId> leader, Effect.Arm firstTimeout) {
     super(node);
@@ -77,6 +81,7 @@ public abstract class FollowerRole<M extends Message> extends NonLeaderRole<M> {
     leaderHeardAt = node.now();
     hintReceived = false;
     quiescent = false;
+    timerStopped = false;
     node.effects().timer(node.timeouts().electionTimeout());
   }
 
@@ -155,6 +160,18 @@ public abstract class FollowerRole<M extends Message> extends NonLeaderRole<M> {
     hintReceived = false;
     if (node.configuration().isMember(node.self())) {
       node.broadcast(wakeMessage());
+      node.effects().timer(node.timeouts().electionTimeout());
+    } else {
+      timerStopped = true;
+    }
+  }
+
+  /// A snapshot can make the node a member without a message from a leader. It needs its timer
+  /// then: without one it would neither start an election nor wake a quiescent leader.
+  @Override
+  public void flush() {
+    if (timerStopped && node.configuration().isMember(node.self())) {
+      timerStopped = false;
       node.effects().timer(node.timeouts().electionTimeout());
     }
   }

@@ -186,11 +186,6 @@ public final class MultiPaxos implements Engine {
   }
 
   @Override
-  public boolean lacksForgottenEntries() {
-    return hasForgottenFrom(1);
-  }
-
-  @Override
   public List<NodeId> leftBehind() {
     return proposer.leftBehind();
   }
@@ -469,7 +464,7 @@ public final class MultiPaxos implements Engine {
   /// and no slot after the new configuration is known to be chosen. In that case the new members
   /// may not know that they are members, and need a leader that tells them.
   boolean mayLead() {
-    if (lacksForgottenEntries()) {
+    if (hasForgottenFrom(1)) {
       return false;
     }
     return learner.configurations().possible(learner.chosen() - 1).stream()

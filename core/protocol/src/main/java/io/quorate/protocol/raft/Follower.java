@@ -162,6 +162,7 @@ final class Follower extends FollowerRole<RaftMessage> implements Role {
 
   @Override
   public void flush() {
+    super.flush();
     if (matched != NOTHING) {
       NodeId leader = leader().orElseThrow();
       raft.effects().sendWhenWritten(leader, new AppendAccepted(raft.term(), matched));

@@ -290,8 +290,7 @@ public final class Raft implements Engine {
     return lacksForgottenEntries() ? forgottenEnd : log.last();
   }
 
-  @Override
-  public boolean lacksForgottenEntries() {
+  private boolean lacksForgottenEntries() {
     return !log.last().isAtLeastAsUpToDateAs(forgottenEnd);
   }
 

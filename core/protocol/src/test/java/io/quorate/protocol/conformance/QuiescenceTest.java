@@ -7,6 +7,7 @@ import io.quorate.protocol.Event;
 import io.quorate.protocol.Input;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
+import io.quorate.protocol.SnapshotHead;
 import io.quorate.protocol.Timer;
 import io.quorate.protocol.multipaxos.MultiPaxosProtocol;
 import io.quorate.protocol.raft.RaftProtocol;
@@ -400,6 +401,35 @@ class QuiescenceTest {
     assertThat(group.running(FOUR)).isEmpty();
     assertThat(group.status(FOUR).leader()).contains(ONE);
     return group;
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("engines")
+  void a_node_that_a_snapshot_makes_a_member_has_an_election_timer(String name, Protocol engine) {
+    Group group = new Group(engine, 3, 1, List.of("quiesces=1"));
+    lead(group, ONE);
+    group.cutOff(FOUR);
+    Configuration four = Configuration.of(Group.nodes(1, 4));
+    long basis = group.status(ONE).commitIndex();
+    group.input(ONE, new Input.ChangeMembers(new RequestId(1, 99), four, basis, false));
+    heartbeats(group);
+    group.input(ONE, group.propose("a"));
+    long covered = group.status(ONE).commitIndex();
+    SnapshotHead head = group.engine(ONE).snapshotHead(covered).orElseThrow();
+    group.input(ONE, new Input.Snapshotted(covered, 0));
+    group.joinAgain(FOUR);
+    heartbeats(group);
+    assertThat(group.events(FOUR)).contains(new Event.SnapshotNeeded(ONE, covered));
+
+    group.cutOff(FOUR);
+    group.pass(2 * SECOND);
+    group.expire(FOUR, Timer.ELECTION);
+    assertThat(group.running(FOUR)).as("it does not know that it is a member").isEmpty();
+    group.disk(FOUR).snapshot(head);
+    group.input(FOUR, new Input.SnapshotReceived(head));
+
+    assertThat(group.status(FOUR).configuration()).isEqualTo(four);
+    assertThat(group.running(FOUR)).containsExactly(Timer.ELECTION);
   }
 
   private static Group quiescent(Protocol engine) {

@@ -19,8 +19,7 @@ import java.util.List;
 ///
 /// A leader becomes quiescent without the members that do not respond, such as one whose node does
 /// not host the group yet. Such a member has to wake it. Pre-votes do that only between nodes that
-/// the member knows as voters, and its configuration may be empty or outdated. A replica that was
-/// released sends none at all until it has caught up.
+/// the member knows as voters, and its configuration may be empty or outdated.
 ///
 /// The request is repeated after each election timeout. It may be lost, or arrive just before the
 /// leader becomes quiescent.
@@ -65,7 +64,7 @@ final class WakeRequests {
 
   private boolean getsNoPreVotes(NodeId peer) {
     Configuration known = engine.status().configuration();
-    return !known.isVoter(context.self()) || !known.isVoter(peer) || engine.lacksForgottenEntries();
+    return !known.isVoter(context.self()) || !known.isVoter(peer);
   }
 
   /// Otherwise a timer would only wake each of thousands of groups that wait for their election.

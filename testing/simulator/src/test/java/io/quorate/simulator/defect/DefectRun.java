@@ -16,6 +16,7 @@ import io.quorate.simulator.scaling.SlowElections;
 import io.quorate.simulator.workload.ReadLevel;
 import io.quorate.simulator.world.ErasedData;
 import io.quorate.simulator.world.LastCopyIsKept;
+import io.quorate.simulator.world.LateSnapshot;
 import io.quorate.simulator.world.LostValues;
 import io.quorate.simulator.world.RestoredVolumes;
 import io.quorate.simulator.world.StoppedLearner;
@@ -57,6 +58,8 @@ public final class DefectRun implements DefectSimulation {
     } else if (numbers.is("learner")) {
       StoppedLearner.Story story = faults(defect, StoppedLearner.Story.class).iterator().next();
       return seed -> brokenRule(() -> StoppedLearner.run(seed, EngineName.RAFT, story));
+    } else if (numbers.is("late-snapshot")) {
+      return seed -> brokenRule(() -> LateSnapshot.run(seed, engine(numbers)));
     } else if (numbers.get("slow") > 0) {
       return seed -> elect(seed, numbers);
     } else if (numbers.is("erased")) {
@@ -115,9 +118,12 @@ public final class DefectRun implements DefectSimulation {
   }
 
   private static String elect(long seed, DefectSettings numbers) {
-    EngineName engine = numbers.is("multi-paxos") ? EngineName.MULTI_PAXOS : EngineName.RAFT;
     return brokenRule(
-        () -> SlowElections.run(engine, seed, numbers.get("groups"), numbers.get("slow")));
+        () -> SlowElections.run(engine(numbers), seed, numbers.get("groups"), numbers.get("slow")));
+  }
+
+  private static EngineName engine(DefectSettings numbers) {
+    return numbers.is("multi-paxos") ? EngineName.MULTI_PAXOS : EngineName.RAFT;
   }
 
   private static String brokenRule(Runnable simulation) {

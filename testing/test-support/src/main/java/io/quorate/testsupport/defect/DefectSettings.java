@@ -28,6 +28,7 @@ import java.util.TreeMap;
 /// | `e3pc` | 1 to simulate one transaction by that protocol instead of a cluster | 0 |
 /// | `duel` | 1 for a transaction by E3PC with dueling coordinators | 0 |
 /// | `erased` | 1 to search the disks for data that must be gone; the fault is an `ErasedData.Story` | 0 |
+/// | `late-snapshot` | 1 to simulate a new voter that is cut off while it installs its first snapshot | 0 |
 /// | `learner` | 1 to simulate a move whose learner stops; the fault is a `StoppedLearner.Story` | 0 |
 /// | `lease` | with reads by lease, the clock drift that is allowed for, in per mille | 0 |
 /// | `lost` | 1 to simulate a group whose members lose all copies of a value; the faults are those of `LostValues.Trouble` | 0 |
@@ -73,6 +74,7 @@ public record DefectSettings(Map<String, Integer> changed, String servers) {
           Map.entry("heartbeat", 30),
           Map.entry("e3pc", 0),
           Map.entry("erased", 0),
+          Map.entry("late-snapshot", 0),
           Map.entry("learner", 0),
           Map.entry("lease", 0),
           Map.entry("lost", 0),
