@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.system.Child;
 import io.quorate.testkit.LocalCluster;
+import io.quorate.testsupport.ChildOutput;
 import io.quorate.testsupport.Programs;
 import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -78,9 +78,8 @@ class ArchiveProcessTest {
                       peer,
                       "ETCD_INITIAL_CLUSTER",
                       "default=" + peer))
-              .outputTo(Redirect.INHERIT)
-              .errorsTo(Redirect.INHERIT)
               .start();
+      ChildOutput.log(server.getInputStream());
       try {
         assertThat(systemd.next()).isEqualTo("READY=1");
         assertThat(Path.of("/proc/" + server.pid() + "/maps"))

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.system.Child;
 import io.quorate.testkit.QuorateServer;
+import io.quorate.testsupport.ChildOutput;
 import io.quorate.testsupport.SystemTest;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,15 +24,18 @@ class InvoicesProcessTest {
   InvoicesProcessTest() throws IOException {}
 
   private static Process start() throws IOException {
-    return Child.java(
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "-Xmx128m",
-            "--enable-native-access=ALL-UNNAMED",
-            Invoices.class.getName(),
-            SERVER.uri().toString())
-        .errorsTo(Redirect.INHERIT)
-        .start();
+    Process process =
+        Child.java(
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Xmx128m",
+                "--enable-native-access=ALL-UNNAMED",
+                Invoices.class.getName(),
+                SERVER.uri().toString())
+            .separateErrors()
+            .start();
+    ChildOutput.log(process.getErrorStream());
+    return process;
   }
 
   @AfterEach

@@ -9,7 +9,6 @@ import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -269,7 +268,9 @@ class FileDiskTest {
   }
 
   private String openInAnotherProcess() throws IOException {
-    return java(AnotherProcess.class).errorsTo(Redirect.INHERIT).run().output();
+    Child.Result result = java(AnotherProcess.class).separateErrors().run();
+    System.err.print(result.errors());
+    return result.output();
   }
 
   private Child java(Class<?> program) {

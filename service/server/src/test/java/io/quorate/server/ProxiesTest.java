@@ -7,6 +7,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.bytes.system.Child;
+import io.quorate.testsupport.ChildOutput;
 import io.quorate.testsupport.FreePorts;
 import io.quorate.testsupport.Programs;
 import io.quorate.testsupport.SystemTest;
@@ -91,8 +92,9 @@ class ProxiesTest {
           Child.of(command)
               .arguments(file.toString())
               .outputTo(Redirect.DISCARD)
-              .errorsTo(Redirect.INHERIT)
+              .separateErrors()
               .start();
+      ChildOutput.log(proxy.getErrorStream());
       ManagedChannel channel =
           NettyChannelBuilder.forAddress("127.0.0.1", ports.get(1)).usePlaintext().build();
       try {

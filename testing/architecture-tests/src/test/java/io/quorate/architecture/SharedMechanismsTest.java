@@ -16,6 +16,12 @@ class SharedMechanismsTest {
         .containsOnly("Child", "Maven", "Tree", "SampleProject", "WorkerJvm", "Minio");
   }
 
+  /// An inherited stream reaches the console even if the test passes; see `ChildOutput`.
+  @Test
+  void the_children_of_tests_inherit_no_stream() {
+    assertThat(sourcesWith("src/test", "Redirect\\.INHERIT|\\.inheritIO\\(")).isEmpty();
+  }
+
   /// The log orders its own syncs, and a fault must reach its process without the delay of a sync.
   @Test
   void files_are_replaced_by_durable_files() {

@@ -8,7 +8,6 @@ import io.quorate.protocol.EngineName;
 import io.quorate.testsupport.CampaignTest;
 import io.quorate.testsupport.Effort;
 import io.quorate.testsupport.SystemTest;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -85,7 +84,8 @@ class VerifyProcessTest {
         new ArrayList<>(
             List.of("verify", "--duration=" + DURATION, "--save=" + folder.resolve("saved")));
     all.addAll(arguments);
-    Child.Result trial = Quorate.process(Quorate.command(all)).errorsTo(Redirect.INHERIT).run();
+    Child.Result trial = Quorate.process(Quorate.command(all)).separateErrors().run();
+    System.err.print(trial.errors());
     return new Result(trial.exitCode(), trial.output());
   }
 }

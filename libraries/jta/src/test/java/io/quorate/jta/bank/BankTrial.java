@@ -6,10 +6,10 @@ import io.quorate.jta.database.TcpProxy;
 import io.quorate.testkit.CheckFailedException;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.wire.Daemons;
+import io.quorate.testsupport.ChildOutput;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,7 +91,8 @@ public final class BankTrial implements AutoCloseable {
       command.add(servers.get(i).url(proxies.get(i).port()));
     }
     try {
-      Process begun = Child.of(command).errorsTo(Redirect.INHERIT).start();
+      Process begun = Child.of(command).separateErrors().start();
+      ChildOutput.log(begun.getErrorStream());
       process = begun;
       reader = Daemons.start(() -> read(begun));
     } catch (IOException e) {
