@@ -93,6 +93,8 @@
     <!-- A new node fills a segment of its log with zeros. 12 MiB still have room for the longest write. -->
     <quorate.test.segment>12582912</quorate.test.segment>
     <skipTests>false</skipTests>
+    <!-- Else -DskipTests would not skip the tests that need the packaged jars. -->
+    <skipITs>${skipTests}</skipITs>
     <!-- What tests print goes to files beside their reports. OutputOnFailure shows it at a failure. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Links and parameters in comments are not checked by default: only a compiler with its own process sees the
@@ -595,10 +597,6 @@
                 <goal>integration-test</goal>
                 <goal>verify</goal>
               </goals>
-              <configuration>
-                <!-- Else -DskipTests would skip the other tests only. -->
-                <skipTests>${skipTests}</skipTests>
-              </configuration>
             </execution>
           </executions>
         </plugin>

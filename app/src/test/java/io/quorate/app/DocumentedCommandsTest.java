@@ -162,6 +162,8 @@ class DocumentedCommandsTest {
             .map(line ->
                 line.replaceAll("(10\\.0\\.0\\.\\d|127\\.0\\.0\\.1):2379", "127.0.0.1:" + port))
             .map(line -> line.replace("127.0.0.1:2479", events))
+            // The child of a lock would print to the channel between this JVM and Maven.
+            .map(line -> line.replaceFirst("( lock .* )echo ", "$1true "))
             .toList();
     try (EtcdServer _ =
             LoneServer.start(
