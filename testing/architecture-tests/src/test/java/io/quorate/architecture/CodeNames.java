@@ -8,10 +8,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /// The names by which documents may speak of code: modules, types, nested types and members of main
 /// and test sources (`Leader`, `Effect.Persist`, `Leader.advanceCommit`), and scenarios.
 final class CodeNames {
+  private static final Pattern TEST_METHOD = Pattern.compile("(?m)^  void (\\w+)\\(");
+
   private final Set<String> names = new HashSet<>();
   private final Map<String, Set<String>> members = new HashMap<>();
 
@@ -24,7 +27,7 @@ final class CodeNames {
       vocabulary.names.add(module);
       Project.files(folder.resolve("target/classes"), ".class").forEach(vocabulary::addType);
       Project.files(folder.resolve("target/test-classes"), ".class").forEach(vocabulary::addType);
-      Project.files(folder.resolve("src/test/java"), "Test.java").forEach(vocabulary::addFile);
+      Project.files(folder.resolve("src/test/java"), "Test.java").forEach(vocabulary::addTest);
       Project.files(folder.resolve("src/main/resources/META-INF/scenarios"), ".txt")
           .forEach(vocabulary::addFile);
     }
@@ -46,7 +49,17 @@ final class CodeNames {
   }
 
   private void addFile(Path file) {
-    names.add(file.getFileName().toString().replaceFirst("\\.\\w+$", ""));
+    names.add(nameOf(file));
+  }
+
+  private void addTest(Path source) {
+    addFile(source);
+    Set<String> own = members.computeIfAbsent(nameOf(source), _ -> new HashSet<>());
+    TEST_METHOD.matcher(Project.text(source)).results().forEach(found -> own.add(found.group(1)));
+  }
+
+  private static String nameOf(Path file) {
+    return file.getFileName().toString().replaceFirst("\\.\\w+$", "");
   }
 
   private void addType(Path classFile) {
