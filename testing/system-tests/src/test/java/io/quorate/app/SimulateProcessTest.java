@@ -15,6 +15,9 @@ class SimulateProcessTest {
   /// In the world of this seed nodes warn of damaged disks.
   private static final String SEED = "1";
 
+  /// On a busy machine even one seed takes long enough for such lines.
+  private static final String PROGRESS = "[01] of 1 seeds, .* simulated, .* times real time";
+
   @Test
   void warnings_of_simulated_nodes_are_not_printed() throws Exception {
     Child.Result simulation =
@@ -22,7 +25,7 @@ class SimulateProcessTest {
             .separateErrors()
             .run();
 
-    assertThat(simulation.errors()).isEmpty();
+    assertThat(simulation.errors().lines()).allMatch(line -> line.matches(PROGRESS));
     assertThat(simulation.exitCode()).isZero();
     assertThat(simulation.output()).contains("damage-found");
   }
