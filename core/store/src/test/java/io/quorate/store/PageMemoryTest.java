@@ -45,7 +45,8 @@ class PageMemoryTest {
     int misses = 0;
     for (int i = 0; i < KEYS; i++) {
       boolean isHit =
-          store.hasKeysInMemory(get(i)) && ((KvResponse.Range) store.range(get(i))).isInMemory();
+          store.rangeOfKey(get(i)).orElse(null) instanceof KvResponse.Range found
+              && found.isInMemory();
       misses += isHit ? 0 : 1;
     }
     assertThat(misses).isZero();

@@ -7,6 +7,7 @@ import io.quorate.kv.KeyValue;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -302,6 +303,21 @@ public final class KeyTree extends KeyMap {
     Leaf leaf = leafInMemory(key);
     int at = leaf == null ? -1 : leaf.find(key);
     return leaf != null && (at < 0 || test.test(Version.newest(leaf, at)));
+  }
+
+  /// As [#get], but empty if that would need a file, and for any long key.
+  ///
+  /// @param reader gets the newest version, or null if the key is not in the tree
+  public <T> Optional<T> readInMemory(Bytes key, Function<@Nullable Version, T> reader) {
+    TreePage node = NodeKey.isLong(key) ? null : root.lookUpInMemory();
+    while (node instanceof Branch branch) {
+      node = branch.ref(branch.slot(key)).lookUpInMemory();
+    }
+    if (!(node instanceof Leaf leaf)) {
+      return Optional.empty();
+    }
+    int at = leaf.find(key);
+    return Optional.of(reader.apply(at < 0 ? null : Version.newest(leaf, at)));
   }
 
   /// Whether a page may be in a file only.

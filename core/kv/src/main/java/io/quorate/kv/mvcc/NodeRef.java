@@ -56,12 +56,15 @@ public final class NodeRef implements Evictable {
 
   /// As [#get], for any page.
   TreePage page(Access access) {
+    TreePage known = access == Access.LOOKUP ? lookUpInMemory() : ifInMemory();
+    return known == null ? read(access) : known;
+  }
+
+  /// As [#ifInMemory], and tells the cache that the page is in use.
+  @Nullable TreePage lookUpInMemory() {
     TreePage known = ifInMemory();
-    if (known == null) {
-      return read(access);
-    }
     Usage cached = usage;
-    if (cached != null && !cached.wasRead && access == Access.LOOKUP) {
+    if (known != null && cached != null && !cached.wasRead) {
       cached.wasRead = true;
     }
     return known;

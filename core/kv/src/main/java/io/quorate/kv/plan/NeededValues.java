@@ -38,6 +38,17 @@ public final class NeededValues {
     return !mayNeedValues(request) || allMatch(request, deletedMax(request));
   }
 
+  /// For a read of one key at the current revision.
+  ///
+  /// @param newest null if the key has no version
+  public boolean allMatch(KvOperation.Range read, @Nullable Version newest) {
+    return newest == null || newest.isDeletion() || !needsCurrentValues(read) || matches(newest);
+  }
+
+  private static boolean needsCurrentValues(KvOperation.Range range) {
+    return !range.countOnly() && (!range.keysOnly() || range.sortTarget() == SortTarget.VALUE);
+  }
+
   /// Decides from the request alone, which costs less than its compares.
   private static boolean mayNeedValues(KvOperation request) {
     return switch (request) {
@@ -154,8 +165,7 @@ public final class NeededValues {
       return true;
     }
     if (range.revision() <= 0) {
-      boolean needsValues = !range.keysOnly() || range.sortTarget() == SortTarget.VALUE;
-      return !needsValues || allMatch(range.key(), range.rangeEnd(), max);
+      return !needsCurrentValues(range) || allMatch(range.key(), range.rangeEnd(), max);
     }
     if (KeyRange.isSingle(range.rangeEnd())) {
       Version newest = keys.get(range.key());

@@ -84,12 +84,19 @@ public final class RangeRead {
     }
     RangeRead read = new RangeRead(request, log, revision, revision == current);
     return KeyRange.isSingle(request.rangeEnd()) && leavesMax > 0
-        ? read.single(keys, current)
+        ? read.single(keys.get(request.key()), current)
         : read.range(keys, current, leavesMax);
   }
 
-  private KvResponse.Range single(KeyMap keys, long current) {
-    Version newest = keys.get(request.key());
+  /// Reads one key at the current revision.
+  ///
+  /// @param newest null if the key has no version
+  public static KvResponse.Range ofKey(
+      @Nullable Version newest, ChangeLog.View log, long current, KvOperation.Range request) {
+    return new RangeRead(request, log, current, true).single(newest, current);
+  }
+
+  private KvResponse.Range single(@Nullable Version newest, long current) {
     Version version = newest == null ? null : newest.visibleAt(revision);
     if (version == null) {
       return new KvResponse.Range(current, List.of(), false, 0);

@@ -396,11 +396,6 @@ public final class KvStore {
     return keys.checkpoint();
   }
 
-  /// Whether the keys of a request can be found without a disk.
-  public boolean hasKeysInMemory(KvOperation request) {
-    return longCommands.areInMemory(request);
-  }
-
   /// About how much memory the keys take that were deleted at exactly the revision of the last
   /// compaction, once that is done. They stay until the next one, since a watch may begin there.
   public long keptDeletions() {
@@ -425,6 +420,20 @@ public final class KvStore {
     }
     RangeResult result = RangeRead.range(keys, log.view(), revision(), compactRevision(), request);
     return result instanceof KvResponse.Range response ? response.inMemory() : result;
+  }
+
+  /// As [#range], for a request of one key. Empty if the key cannot be found without a disk. Most
+  /// reads are of this kind, and at the current revision they search the keys only once.
+  public Optional<RangeResult> rangeOfKey(KvOperation.Range request) {
+    if (request.revision() > 0) {
+      return longCommands.areInMemory(request) ? Optional.of(range(request)) : Optional.empty();
+    }
+    return keys.readInMemory(
+        request.key(),
+        newest ->
+            valuesInMemory.allMatch(request, newest)
+                ? RangeRead.ofKey(newest, log.view(), revision(), request).inMemory()
+                : view().range(request));
   }
 
   /// Reads the nodes of a [Tree].

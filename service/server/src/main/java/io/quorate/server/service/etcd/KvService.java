@@ -191,7 +191,7 @@ final class KvService {
             options,
             request,
             request.serializable(),
-            store -> store.hasKeysInMemory(request) ? store.range(request) : store.view(),
+            store -> store.rangeOfKey(request).map(Object.class::cast).orElseGet(store::view),
             reply,
             found -> {
               switch (found) {
