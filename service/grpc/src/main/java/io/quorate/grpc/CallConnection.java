@@ -6,7 +6,7 @@ import io.grpc.Context;
 /// counts the memory of answers that the client has not read. Thread-safe.
 @FunctionalInterface
 public interface CallConnection {
-  /// That of the current call.
+  /// That of the current call, while its handler starts it and while a request is parsed.
   Context.Key<CallConnection> KEY = Context.keyWithDefault("connection", hasReadAll -> hasReadAll);
 
   /// To be called after each answer, and when the client has read nearly everything.

@@ -201,13 +201,11 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
       return;
     }
     isDelivering = true;
-    Context outer = context.attach();
     try {
       while (!hasEnded && !hasFailed && deliverNext()) {}
     } catch (RuntimeException | Error e) {
       handlerFailed(FAILED, e);
     } finally {
-      context.detach(outer);
       isDelivering = false;
     }
   }
@@ -253,13 +251,22 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
       return null;
     }
     try (message) {
-      return message == null ? null : method.parseRequest(message);
+      return message == null ? null : parse(message);
     } catch (RefusedRequestException e) {
       refuse(e.status());
       return null;
     } catch (IOException | RuntimeException e) {
       refuse(FAILED.withCause(e));
       return null;
+    }
+  }
+
+  private Q parse(InputStream message) {
+    Context outer = context.attach();
+    try {
+      return method.parseRequest(message);
+    } finally {
+      context.detach(outer);
     }
   }
 
@@ -550,7 +557,6 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
     if (method.getType() == MethodDescriptor.MethodType.UNARY ? isHalfClosed : wanted == 0) {
       tracer.keepRequest();
     }
-    Context outer = context.attach();
     try {
       if (isCancel) {
         listener.onCancel();
@@ -559,8 +565,6 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
       }
     } catch (RuntimeException | Error e) {
       LOG.warn("the end of a call of {} has failed", method.getFullMethodName(), e);
-    } finally {
-      context.detach(outer);
     }
   }
 

@@ -32,6 +32,10 @@ final class FrameWriter {
   private static final int JOINED_BYTES_MAX = 32 << 10;
 
   private static final int JOINED_BYTES_MIN = 1 << 10;
+
+  /// A new buffer is as long as the last one had to be, up to this size. Growing would copy it.
+  private static final int EXPECTED_BYTES_MAX = 8 << 10;
+
   private static final int CONNECTION = 0;
   private static final int REMEMBERED_RESETS = 64;
 
@@ -40,6 +44,7 @@ final class FrameWriter {
   private final HeaderBlocks blocks = new HeaderBlocks();
 
   private @Nullable ByteBuf joined;
+  private int expectedBytes = JOINED_BYTES_MIN;
 
   /// What happens when everything that was written until now has been sent.
   private List<Runnable> actions = new ArrayList<>();
@@ -188,7 +193,7 @@ final class FrameWriter {
     try {
       if (joined == null) {
         flushSoon.run();
-        joined = context.alloc().directBuffer(JOINED_BYTES_MIN);
+        joined = context.alloc().directBuffer(expectedBytes);
       }
       return joined.ensureWritable(bytes);
     } catch (OutOfMemoryError e) {
@@ -218,6 +223,8 @@ final class FrameWriter {
     }
     ByteBuf frames = joined == null ? Unpooled.EMPTY_BUFFER : joined;
     List<Runnable> afterwards = actions;
+    int usedBytes = Math.clamp(frames.readableBytes(), JOINED_BYTES_MIN, EXPECTED_BYTES_MAX);
+    expectedBytes = Integer.highestOneBit(2 * usedBytes - 1);
     joined = null;
     actions = new ArrayList<>(afterwards.size());
     context

@@ -15,7 +15,7 @@ import io.quorate.kv.KvResponse;
 
 /// Converts results of the key-value store to etcd's responses.
 public final class ResponseMapper {
-  private static final int COPIED_MAX = 64;
+  private static final int COPIED_MAX = 512;
 
   private ResponseMapper() {}
 
@@ -84,8 +84,8 @@ public final class ResponseMapper {
         .build();
   }
 
-  /// Shares the array, since both types are immutable. Short arrays are copied, because a copy
-  /// takes less memory than a reference to a part of a longer array.
+  /// Shares the array, since both types are immutable. Short arrays are copied, which costs less
+  /// than the buffers that sharing and encoding them would take.
   public static ByteString bytes(Bytes bytes) {
     return bytes.length() <= COPIED_MAX
         ? UnsafeByteOperations.unsafeWrap(bytes.toArray())
