@@ -21,6 +21,7 @@ import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.FeatureSupport;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Member;
+import io.quorate.server.cluster.MemberList;
 import io.quorate.server.cluster.UsedRevisions;
 import io.quorate.server.flags.AutoCompaction;
 import io.quorate.server.keyspace.Keyspace;
@@ -102,6 +103,8 @@ public final class HostedKeyspaces implements Keyspaces {
   private volatile boolean treesAreSupported;
   private volatile boolean nodeQuotasAreSupported;
   private boolean isRegistered;
+  private MemberList knownMembers = MemberList.EMPTY;
+  private List<NodeId> startedMembers = List.of();
   private volatile Catalogue seen = Catalogue.INITIAL;
   private UsedRevisions seenRevisions = UsedRevisions.NONE;
 
@@ -521,6 +524,7 @@ public final class HostedKeyspaces implements Keyspaces {
     upkeep.prepare(hosted, compaction, node.now());
     timeline.maintain();
     visits.runDue();
+    followStartedMembers();
     leasesAreSupported = upkeep.hasUsedLeases || isKnownToAll(Version.LEASES);
     usersAreSupported = state.hasUsersOrAlarms() || isKnownToAll(Version.USERS);
     treesAreSupported = upkeep.hasUsedTrees || isKnownToAll(Version.TREES);
@@ -575,13 +579,20 @@ public final class HostedKeyspaces implements Keyspaces {
   /// Members that were never started do not matter. Before the registration, the state of the
   /// cluster may be old.
   private boolean isKnownToAll(int version) {
-    return isRegistered
-        && node.areAtLeast(
-            version,
-            state.members().stream()
-                .filter(Member::hasStarted)
-                .map(member -> new NodeId(member.id()))
-                .toList());
+    return isRegistered && node.areAtLeast(version, startedMembers);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // the same instance until it changes
+  private void followStartedMembers() {
+    MemberList present = state.memberList();
+    if (present != knownMembers) {
+      knownMembers = present;
+      startedMembers =
+          present.members().stream()
+              .filter(Member::hasStarted)
+              .map(member -> new NodeId(member.id()))
+              .toList();
+    }
   }
 
   private Keyspace host(KeyspaceEntry entry) {

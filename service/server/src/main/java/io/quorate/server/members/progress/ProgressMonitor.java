@@ -146,7 +146,7 @@ public final class ProgressMonitor implements Fitness.OfReplicas, MetricSource {
   private Set<Long> laggingGroups(long now) {
     stuckGroups.forEach(group -> lastStuckAt.put(group, now));
     lastStuckAt.values().removeIf(at -> now - at > period.toNanos() * LAG_PERIODS);
-    Set<Long> groups = groupsBehind(period.dividedBy(2), now);
+    Set<Long> groups = groupsBehind(Duration.ofNanos(period.toNanos() / 2), now);
     groups.addAll(lastStuckAt.keySet());
     return groups;
   }

@@ -10,6 +10,8 @@ import io.quorate.server.base.peer.MemberCalls;
 import io.quorate.transaction.Scheduler;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -173,14 +175,15 @@ final class ReportExchange {
 
   /// More than half of the peers that answer have clocks that differ at least by this.
   Duration clockOffset() {
-    long[] offsets =
-        peers.entrySet().stream()
-            .filter(each -> isHeard(each.getKey()))
-            .mapToLong(each -> each.getValue().clockOffsetMillis)
-            .sorted()
-            .toArray();
-    return offsets.length == 0
+    List<Long> offsets = new ArrayList<>();
+    peers.forEach((member, peer) -> {
+      if (isHeard(member)) {
+        offsets.add(peer.clockOffsetMillis);
+      }
+    });
+    Collections.sort(offsets);
+    return offsets.isEmpty()
         ? Duration.ZERO
-        : Duration.ofMillis(offsets[(offsets.length - 1) / 2]);
+        : Duration.ofMillis(offsets.get((offsets.size() - 1) / 2));
   }
 }
