@@ -87,13 +87,13 @@ class RangeOfKeyTest {
       loadKey(i);
       store.continueCompaction();
 
-      assertThat(store.rangeOfKey(get(1))).as("after key %d", i).isPresent();
+      assertThat(store.rangeOfKey(count(1))).as("after key %d", i).isPresent();
     }
     assertThat(store.rangeOfKey(get(1001))).as("a key that was not read again").isEmpty();
   }
 
   private void loadKey(int number) {
-    var _ = store.view().range(read(number, 0, false, true, 0));
+    var _ = store.view().range(count(number));
   }
 
   private static Bytes key(int number) {
@@ -102,6 +102,10 @@ class RangeOfKeyTest {
 
   private static KvOperation.Range get(int number) {
     return new KvOperation.Range(key(number));
+  }
+
+  private static KvOperation.Range count(int number) {
+    return read(number, 0, false, true, 0);
   }
 
   private static KvOperation.Range read(
